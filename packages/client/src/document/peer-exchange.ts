@@ -147,13 +147,14 @@ export class PeerExchange {
     const readOnly = decoding.readVarUint(decoder) === AUTH_DENIED;
     const { state, provider, acknowledgements } = this.#document;
     // The peer is about to ask for the merged state.
-    if (state.readOnly && !readOnly && provider.synced && !acknowledgements.isSaved) this.#forward();
+    if (state.readOnly && !readOnly && provider.synced && !acknowledgements.isSaved) this.#forward(readOnly);
     this.#document.publish({ readOnly });
   }
 
   #receiveRefusal(reason: string): void {
     const { error } = this.#document.state;
     this.refused = reason ? this.#answered : 0;
+    this.#document.emit("refused");
     this.#document.publish(
       error?.message === reason ? {} : { error: reason ? clientError("invalid", reason) : undefined },
     );
@@ -195,6 +196,7 @@ export class PeerExchange {
     if (isStep1) {
       acknowledgements.addStateVector((this.#peerState = body));
       this.#answered = acknowledgements.queued;
+      this.#announceOffer();
     } else acknowledgements.addUpdate(body);
     // Send unsaved edits as an update. A follower rejects that at once, whereas it holds a SyncStep2 for seconds.
     if (isStep1 && !provider.synced && !acknowledgements.isSaved) this.keepOriginal(this.#forward());
@@ -217,8 +219,15 @@ export class PeerExchange {
     return [...(this.lentOriginals?.() ?? this.storedOriginals ?? [])];
   }
 
+  /** Tells a collection that the peer may be about to save the patches which the document has taken. */
+  #announceOffer(readOnly = this.#document.state.readOnly): void {
+    const { provider, acknowledgements } = this.#document;
+    if (provider.wsconnected && !readOnly && !acknowledgements.isSaved) this.#document.emit("offered");
+  }
+
   /** Sends the peer everything that it lacked when it last sent its state vector. Does nothing while disconnected. */
-  #forward(): Uint8Array {
+  #forward(readOnly?: boolean): Uint8Array {
+    this.#announceOffer(readOnly);
     const update = Y.encodeStateAsUpdate(this.#document.doc, this.#peerState);
     for (const one of [...this.#ofCollection(), ...this.#originals, update])
       this.#document.provider._updateHandler(one, this);

@@ -76,6 +76,23 @@ export const SCENES = {
   ],
   "a refused patch is discarded beside its document": ["patch", "openDocument", "mistype", "type", "discard", "patch"],
   "an offline patch is discarded beside its document": ["patch", "openDocument", "offline", "type", "patch", "discard"],
+  "a saved patch is discarded beside its document before the answer": [
+    "patch",
+    "openDocument",
+    ["line", { line: "deaf", pauseMs: 0 }],
+    ["patch", { pauseMs: 200 }],
+    "discard",
+  ],
+  "a saved patch is discarded twice, offline and after a reload": [
+    "patch",
+    "openDocument",
+    ["line", { line: "deaf", pauseMs: 0 }],
+    ["patch", { pauseMs: 200 }],
+    "offline",
+    "reload",
+    "discard",
+    "discard",
+  ],
   "a read-only user has the last copy of a change": [
     "officePatch",
     "backUp",

@@ -6,13 +6,17 @@
  * 1. Before a tab sends an edit, it adds its id to the edit's `attempts`: in memory, in other tabs and in the store. An
  *    edit that is sent at once has that id from the start, so it waits for nothing.
  * 2. Only a peer's refusal removes the id. After any other end of the attempt, the edit has `UNANSWERED` permanently.
- * 3. So has an edit that an open document or a tab of an earlier release has taken.
+ * 3. So has an edit that a tab of an earlier release has taken.
+ * 4. An edit that creates a record, or that an open document has taken, has `FIXED` permanently. That is no attempt. The
+ *    document's own attempts are counted like those of a tab, but only once they have begun.
  */
 import type { Edit } from "../model/edit.ts";
 import type { Context } from "./context.ts";
 import type { Message } from "./tabs.ts";
 
 const UNANSWERED = "?";
+/** Keeps an edit from being taken back, also by earlier releases, which take it for an open attempt. */
+export const FIXED = "!";
 
 export class Attempts {
   /** Names this tab's attempts. */
@@ -29,18 +33,23 @@ export class Attempts {
   }
 
   /** This tab is about to send the edits. Returns a promise if there is anything to store. */
-  begin(edits: readonly Edit[]): Promise<unknown> | undefined {
-    return this.#open(edits, this.id);
+  begin(edits: readonly Edit[], attempt = this.id): Promise<unknown> | undefined {
+    return this.#open(edits, attempt);
   }
 
-  /** A peer or an open document may have the edits, and no refusal will prove otherwise. */
+  /** An open document may have the edits. */
+  fix(edits: readonly Edit[]): void {
+    void this.#open(edits, FIXED);
+  }
+
+  /** A peer may have the edits, and no refusal will prove otherwise. */
   expose(edits: readonly Edit[]): void {
     void this.#open(edits, undefined);
   }
 
   /** A peer has refused this tab's attempt. */
-  refused(edits: readonly Edit[]): void {
-    void this.#announce("refused", edits, this.id);
+  refused(edits: readonly Edit[], attempt = this.id): void {
+    void this.#announce("refused", edits, attempt);
   }
 
   receive(message: Message): void {
@@ -79,7 +88,12 @@ export class Attempts {
   }
 }
 
-/** Whether no peer can have the edit. */
+/** Whether an attempt to send the edit has had no refusal, or its attempts are unknown. */
+export function mayBeSaved({ attempts }: Edit): boolean {
+  return attempts?.some((attempt) => attempt !== FIXED) ?? true;
+}
+
+/** Whether neither a peer nor a document can have the edit. */
 export function isUnsent({ attempts }: Edit): boolean {
   return attempts?.length === 0;
 }

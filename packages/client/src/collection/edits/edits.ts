@@ -99,12 +99,17 @@ export class Edits {
     return this.#context.offline?.edits.save(ids, after) ?? Promise.resolve(true);
   }
 
-  /** Removes the edits of a name, also those that cannot be read. */
+  /**
+   * Removes the edits of a name, also those that cannot be read. Hidden values that follow no other edit stay until a peer
+   * refuses them, because what has replaced them can no longer be discarded.
+   */
   discard(name: string): Promise<boolean> {
     const damaged = [...this.damaged].filter(([, one]) => one.name === name).map(([id]) => id);
     for (const id of damaged) this.damaged.delete(id);
     if (damaged.length) this.#context.offline?.tabs.post({ removed: damaged });
-    const edits = this.#context.queue.of(name);
+    const all = this.#context.queue.of(name);
+    const first = all.findIndex(({ isHidden, refused }) => !isHidden || refused);
+    const edits = first < 0 ? [] : all.slice(first);
     this.tellDropped(edits);
     // The page may have changed its copy of the value.
     this.#context.touch(name);

@@ -1,15 +1,21 @@
 /**
  * Discards a record's edits, also where a document has taken them, because that would send them by itself. Only patches
  * end there. What the user has done in the document stays.
+ *
+ * A discard cannot wait to learn whether a peer has saved a patch, because the device may stay offline. If a peer may have,
+ * the values that the discard takes out of the document are listed as conflicts.
  */
 import * as Y from "yjs";
 import type { OpenDocument } from "../../document/document.ts";
 import type { ClientInternals } from "../../document/internals.ts";
+import { mayBeSaved } from "../edits/attempts.ts";
 import type { Edit } from "../model/edit.ts";
 import type { Row } from "../model/row.ts";
-import { writeBack } from "../model/write-back.ts";
+import { hiddenCopies } from "../model/unseen-values.ts";
+import { canListValues, writeBack } from "../model/write-back.ts";
 import type { SenderContext } from "../sender/answers.ts";
-import { covers, mergeStates } from "../updates.ts";
+import { covers, load, mergeStates } from "../updates.ts";
+import { valueOf } from "../values.ts";
 import type { DocumentBridge } from "./documents.ts";
 import { sharesWriter } from "./documents.ts";
 
@@ -51,7 +57,7 @@ export class Discards {
   #endIn(document: OpenDocument, patches: readonly Edit[], row: Row | undefined): Promise<void> {
     return new Promise((resolve) => {
       const attempt = (): void => {
-        const { doc, state, hasEnded, acknowledgements } = document;
+        const { state, hasEnded, acknowledgements } = document;
         if (state.storage === "loading" && !hasEnded) return;
         unsubscribe();
         resolve();
@@ -60,13 +66,43 @@ export class Discards {
           ({ base, update }) => sharesWriter(document, base) || sharesWriter(document, update),
         );
         const unsaved = own.filter((patch) => !this.#isSaved(patch, document));
-        const update = writeBack(Y.encodeStateAsUpdate(doc), unsaved, row, this.#context.environment.newWriter());
-        // Without an origin, an undo manager would take it for the user's edit.
-        if (update) Y.applyUpdate(doc, update, this);
+        this.#writeBack(document.doc, unsaved, row);
       };
       const unsubscribe = document.subscribe(attempt);
       attempt();
     });
+  }
+
+  #writeBack(doc: Y.Doc, patches: readonly Edit[], row: Row | undefined): void {
+    const { environment } = this.#context;
+    const state = Y.encodeStateAsUpdate(doc);
+    const ended = patches.filter((patch) => !mayBeSaved(patch) || canListValues(state, patch));
+    const update = writeBack(state, ended, row, environment.newWriter());
+    if (!update) return;
+    const inDoubt = ended.findLast(mayBeSaved);
+    if (inDoubt) {
+      const unsent = ended.filter((patch) => !mayBeSaved(patch));
+      const withoutUnsent = writeBack(state, unsent, row, environment.newWriter());
+      const before = valueOf(withoutUnsent ? mergeStates([state, withoutUnsent]) : state);
+      this.#listReplaced(inDoubt, before, mergeStates([state, update]));
+    }
+    // Without an origin, an undo manager would take it for the user's edit.
+    Y.applyUpdate(doc, update, this);
+    if (inDoubt) this.#context.publish();
+  }
+
+  /** Adds an edit to the patch's record that lists the values of `before` which the document's state `base` lacks. */
+  #listReplaced(patch: Edit, before: object, base: Uint8Array): void {
+    const { environment, edits } = this.#context;
+    const update = hiddenCopies(load(base), before, {}, environment.newWriter());
+    if (!update) return;
+    const { name, order, prefix, incarnation, follower, creator } = patch;
+    // Without a cluster, a peer examines the base for the deletions that the document's merges have made.
+    const source = { incarnation, cluster: undefined, follower, creator };
+    const content = { base, update, written: patch.written && "{}", client: undefined, isHidden: true } as const;
+    const added: Edit = { ...source, ...content, id: environment.newId(), name, order, prefix };
+    void edits.add(added, undefined);
+    this.#context.added(added, "remade");
   }
 
   /** The document may have heard so before the list, or another tab while the offline copy was being read. */

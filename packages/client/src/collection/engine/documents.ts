@@ -22,6 +22,7 @@ import { isSameDocument } from "../model/row.ts";
 import { canHideCopies } from "../model/unseen-values.ts";
 import { EMPTY_UPDATE, absorb, covers, hidesContent, load, mergeEdits, mergeStates, writersOf } from "../updates.ts";
 import { ROOT, valueOf } from "../values.ts";
+import { countAttempts } from "./document-attempts.ts";
 import { Originals } from "./originals.ts";
 import { hasMergedSince, hidesReceived, withoutReceived } from "./received.ts";
 import type { Target, Writer, WriterContext } from "./writer.ts";
@@ -48,7 +49,11 @@ export class DocumentBridge {
       if (local && changedParentTypes.has(doc.share.get(ROOT)!)) this.#schedule(document);
     };
     doc.on("afterTransaction", changed);
-    const listeners = [document.subscribe(() => this.#schedule(document)), document.on("closed", () => stop())];
+    const listeners = [
+      document.subscribe(() => this.#schedule(document)),
+      document.on("closed", () => stop()),
+      ...countAttempts(this.#context, document),
+    ];
     const stop = (): void => {
       doc.off("afterTransaction", changed);
       for (const remove of listeners) remove();
@@ -109,7 +114,7 @@ export class DocumentBridge {
 
   /** A document may send whatever it is given. */
   #expose(name: string): void {
-    this.#context.edits.attempts.expose(this.#context.queue.of(name));
+    this.#context.edits.attempts.fix(this.#context.queue.of(name));
   }
 
   #feedOf({ name }: OpenDocument): Feed | undefined {

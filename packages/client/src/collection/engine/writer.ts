@@ -6,6 +6,7 @@
  */
 import * as Y from "yjs";
 import { clientError } from "../../base/store.ts";
+import { FIXED } from "../edits/attempts.ts";
 import type { Feed } from "../feeds/feed.ts";
 import type { Feeds } from "../feeds/feeds.ts";
 import type { FeedContext } from "../feeds/reader.ts";
@@ -207,11 +208,13 @@ export class Writer {
       order: Math.max(environment.now(), queue.lastOrder + 1),
       prefix,
     };
-    // Only a patch of a record that exists can be taken back, and only while no document has it.
-    if (!isPatch || base === EMPTY_UPDATE || this.#context.isOpen(name)) return edit;
-    if (isOffline && !earlyPatch) edits.attempts.drafts.add(id);
+    if (!isPatch) return edit;
     const waits = isOffline || earlyPatch || feed.lane.setback || queue.of(name)[0]?.refused;
-    return { ...edit, draft: id, attempts: waits ? [] : [edits.attempts.id] };
+    const attempts = waits ? [] : [edits.attempts.id];
+    // Only a patch of a record that exists can be taken back, and only while no document has it.
+    if (base === EMPTY_UPDATE || this.#context.isOpen(name)) attempts.push(FIXED);
+    else if (isOffline && !earlyPatch) edits.attempts.drafts.add(id);
+    return { ...edit, draft: id, attempts };
   }
 }
 

@@ -1,12 +1,15 @@
 /** Ends discarded patches in a document that has taken them. Yjs cannot forget an update, so earlier values are written. */
 import * as Y from "yjs";
 import { isSameJson } from "../json.ts";
+import type { JsonObject } from "../json.ts";
 import { applyPatch } from "../patch.ts";
 import { covers, load, mergeStates, record } from "../updates.ts";
-import { ROOT } from "../values.ts";
+import { ROOT, valueOf } from "../values.ts";
 import type { Edit } from "./edit.ts";
+import { netPatch } from "./net-patch.ts";
 import { isSameDocument } from "./row.ts";
 import type { Row } from "./row.ts";
+import { canHideCopies } from "./unseen-values.ts";
 
 type Fields = Y.Map<unknown>;
 
@@ -30,6 +33,13 @@ export function writeBack(
       restoreFields(doc.getMap(ROOT), patched, load(without).getMap(ROOT), []);
     }
   });
+}
+
+/** Whether the values that writing back this patch replaces can be listed as conflicts. */
+export function canListValues(state: Uint8Array, { base, update }: Edit): boolean {
+  const earlier = valueOf(base) as JsonObject;
+  const patched = valueOf(mergeStates([base, update!])) as JsonObject;
+  return canHideCopies(load(state), netPatch(patched, earlier), earlier);
 }
 
 function restoreFields(map: Fields, patched: Fields, earlier: Fields | undefined, path: readonly string[]): void {

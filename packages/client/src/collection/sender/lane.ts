@@ -15,7 +15,7 @@ import { clientError } from "../../base/store.ts";
 import { ATTEMPT_NOTE_MS, REFUSED_WRITE_RETRY_MS } from "../../wire/collection-limits.ts";
 import type { PushResponse, Write, WriteResult } from "../../wire/collection-protocol.ts";
 import { COPIES_TIMEOUT_MS } from "../../wire/limits.ts";
-import { isUnsent } from "../edits/attempts.ts";
+import { mayBeSaved } from "../edits/attempts.ts";
 import type { Cancel } from "../environment.ts";
 import type { Edit } from "../model/edit.ts";
 import type { Row } from "../model/row.ts";
@@ -293,5 +293,5 @@ function carriedBy(batch: readonly Step[]): Edit[] {
 
 /** Invariant 3. Earlier releases count no attempts, and give only such edits a `draft`. */
 function canBeTakenBack(edit: Edit): boolean {
-  return edit.attempts ? isUnsent(edit) : !!edit.draft;
+  return edit.attempts ? !mayBeSaved(edit) : !!edit.draft;
 }
