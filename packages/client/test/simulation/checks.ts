@@ -183,7 +183,9 @@ export function checkWrites(world): void {
     if (tab && [...tab.documents].some((document) => document.name === name)) continue;
     const [word] = words;
     const carrying = writes.filter((write) => write.words.includes(word));
-    if (carrying.length > 1 && writes.every((write) => write.name !== name || write.outcome === "saved"))
+    // A rename can take the word into the refused edit of another name.
+    const judged = [...carrying, ...writes.filter((write) => write.name === name)];
+    if (carrying.length > 1 && judged.every(({ outcome }) => outcome === "saved"))
       world.report("repeated", name, `${word} was sent ${carrying.length} times`);
     if (!isTakenBack || carrying.some(({ outcome }) => outcome === "saved")) continue;
     // A value that is replaced loses its content, but its item would still compete for the field.
