@@ -23,7 +23,7 @@ import {
   SETTLES_INVISIBLE,
   SYNC_STEP_1,
 } from "../wire/codes.ts";
-import { FORWARD_TICKS, ORIGINALS_BYTES_MAX } from "../wire/limits.ts";
+import { FORWARD_TICKS, ORIGINALS_BYTES_MAX, REFUSED_RETRY_TICKS } from "../wire/limits.ts";
 import type { Acknowledgements } from "./acknowledgements.ts";
 import type { ProviderDriver } from "./provider-driver.ts";
 
@@ -71,6 +71,8 @@ export class PeerExchange {
   #peerState: Uint8Array | undefined;
   /** Counts down after an edit from another tab, which the provider does not send by itself. */
   #ticksToForward = 0;
+  /** Counts down after a refusal. */
+  #ticksToRetry = 0;
   #conflictsChecksum = 0;
 
   constructor(document: Owner) {
@@ -92,6 +94,8 @@ export class PeerExchange {
   tick(isWaiting: boolean): void {
     // The other tab normally saves its own edits. This covers a tab that was closed or disconnected first.
     if (--this.#ticksToForward === 0 && isWaiting) this.#forward();
+    // A rule's answer can change with the time or the application's state. Any update makes the peer ask again.
+    if (--this.#ticksToRetry === 0 && this.refused) this.#document.provider._updateHandler(Uint8Array.of(0, 0), this);
   }
 
   connectionChanged(): void {
@@ -154,6 +158,7 @@ export class PeerExchange {
   #receiveRefusal(reason: string): void {
     const { error } = this.#document.state;
     this.refused = reason ? this.#answered : 0;
+    this.#ticksToRetry = REFUSED_RETRY_TICKS;
     this.#document.emit("refused");
     this.#document.publish(
       error?.message === reason ? {} : { error: reason ? clientError("invalid", reason) : undefined },

@@ -95,6 +95,8 @@ export const REMEMBERED_TOKENS_MAX = 1_000;
 export const COPIES_TIMEOUT_MS = 10_000;
 /** How long another tab gets to save its own edits before this one sends them. */
 export const FORWARD_TICKS = 3;
+/** Time between attempts to save a document that a rule has refused. Each makes the peer load it again. */
+export const REFUSED_RETRY_TICKS = 240;
 /** How long the first connection waits for the offline copy. Storage that hangs must not keep the page offline. */
 export const STORAGE_TICKS = 8;
 /** Time between attempts to use storage that has failed. */

@@ -93,6 +93,13 @@ export const SCENES = {
     "discard",
     "discard",
   ],
+  "a refused document is renamed, and the rule later allows it": [
+    "officePatch",
+    "open",
+    "openDocument",
+    "mistype",
+    ["rename", { target: NAMES[1], pauseMs: 15_000 }],
+  ],
   "a read-only user has the last copy of a change": [
     "officePatch",
     "backUp",

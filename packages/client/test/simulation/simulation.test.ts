@@ -22,7 +22,7 @@ it("[COL60] random runs lose no change and bring back nothing erased, and a seed
   expect(runs.at(-1)).toBe(runs[0]);
 });
 
-it("[COL60] the scenes pass the same checks", LONG, async () => {
+it("[COL60] [RULE14] the scenes pass the same checks", LONG, async () => {
   const runs = await simulate("--scene", "", "--count", `${rounds(2)}`);
   expect(runs.length).toBeGreaterThan(1);
 });
