@@ -16,7 +16,7 @@ async function startLagging({ template, offline, validate } = {}) {
   const peer = await startPeer({ authorize, validate, query: false });
   if (template) await peer.importUpdate(NAME, Y.encodeStateAsUpdate(template));
   await put(peer, NAME, PUMP);
-  const line = Promise.withResolvers();
+  let line = Promise.withResolvers();
   let held = Promise.resolve();
   intercept(async (_url, _body, send) => {
     await held;
@@ -26,13 +26,17 @@ async function startLagging({ template, offline, validate } = {}) {
   const { client, pumps } = await loadPumps([wire], { offline });
   const pump = client.open(NAME);
   await until(() => pump.state.connection === "connected");
-  held = line.promise;
+  const hold = () => {
+    line = Promise.withResolvers();
+    held = line.promise;
+  };
+  hold();
   const release = async () => {
     line.resolve();
     await pumps.saved();
     await settle(peer);
   };
-  return { peer, client, wire, pumps, pump, data: pump.doc.getMap("data"), release };
+  return { peer, client, wire, pumps, pump, data: pump.doc.getMap("data"), release, hold };
 }
 
 /** Ann's unsent note wins or loses against Bob's. */
@@ -169,6 +173,28 @@ it.each(["lacks", "has"])("[COL68] a value that a refused patch hides is listed 
   await release();
   expect(await stored(peer, NAME)).toEqual({ ...PUMP, note: "Ann", status: "typed", hours: 1 });
   expect(await hiddenValues(peer)).toEqual(["Bob"]);
+});
+
+it("[COL68] a refused patch that has lost is listed if its document reconnects once the rule allows it", async () => {
+  let isAllowed = false;
+  const validate = { [NAME]: ({ after }) => (after.data.hours && !isAllowed ? "Not allowed" : undefined) };
+  const { peer, client, wire, pumps, pump, data, release, hold } = await startLagging({ validate });
+  await pumps.patch(NAME, { note: "Ann", hours: 25 });
+  await expect(release()).rejects.toMatchObject({ code: "invalid" });
+  hold();
+  const bob = new Y.Doc();
+  Y.applyUpdate(bob, (await peer.show(NAME)).update);
+  bob.clientID = 2 ** 32 - 1;
+  bob.getMap("data").set("note", "Bob");
+  await peer.importUpdate(NAME, Y.encodeStateAsUpdate(bob));
+  await until(() => data.get("note") === "Bob");
+  wire.cut();
+  isAllowed = true;
+  wire.mode = "up";
+  client.reconnect();
+  await until(() => pump.state.saved);
+  await settle(peer);
+  expect(await hiddenValues(peer)).toEqual(["Ann"]);
 });
 
 it("[COL64] a discard does not undo a patch that the document knows to be saved", async () => {

@@ -1,6 +1,6 @@
 /**
  * Lends a document the unsent edits that it has taken, as they were written. The document goes on merging while they are
- * denied or on their way, and would send a value that has lost as deleted. It therefore sends these originals first.
+ * refused or on their way, and would send a value that has lost as deleted. It therefore sends these originals first.
  *
  * The offline copy keeps them too, because the next page may connect the document without having read the edits.
  */
@@ -44,7 +44,7 @@ export class Originals {
   #lend(): Uint8Array[] {
     const stored = this.#context.offline?.state === "read" ? undefined : this.#document.exchange.storedOriginals;
     const edits = this.#unsent();
-    const areNeeded = edits.length > 0 && (!!edits[0]!.refused || this.#hasMergedAfter(edits));
+    const areNeeded = edits.length > 0 && (edits[0]!.refused?.code === "denied" || this.#hasMergedAfter(edits));
     return [...(stored ?? []), ...(areNeeded ? runsOf(this.#takenOf(edits)) : [])];
   }
 
@@ -52,7 +52,8 @@ export class Originals {
   #unsent(): readonly Edit[] {
     const edits = this.#context.queue.of(this.#document.name);
     const [first] = edits;
-    return first?.update && (!first.refused || first.refused.code === "denied") ? edits : [];
+    const code = first?.refused?.code;
+    return first?.update && (!code || code === "denied" || code === "invalid") ? edits : [];
   }
 
   #takenOf(edits: readonly Edit[]): Edit[] {
