@@ -180,7 +180,7 @@ export function checkWrites(world): void {
   const { writes, changes } = world.ledger;
   for (const { tab, name, words, isTakenBack } of changes) {
     // A document sends what it has taken by itself, and gives it back to its list.
-    if (tab && [...tab.documents].some((document) => document.name === name)) continue;
+    if (tab?.documentNames.has(name)) continue;
     const [word] = words;
     const carrying = writes.filter((write) => write.words.includes(word));
     // A rename can take the word into the refused edit of another name.
