@@ -21,6 +21,7 @@ export async function removeFromDevice(client: ClientInternals, prefix: string):
   try {
     await tryAll(client, [
       () => offline?.rows.forgetPrefix(prefix),
+      () => offline?.edits.removeObsolete(prefix),
       () => storage && forgetCheckpoints(storage, prefix),
       () => removeFiles(client, prefix),
       () => forgotten.markDocuments(prefix),

@@ -230,6 +230,25 @@ it("[WEB143] rows leave under all their keys, and names leave the checkpoints", 
   expect(await secrets()).toEqual([]);
 });
 
+it("[WEB143] a saved edit leaves too, if the tab that has made it has failed to remove it", async () => {
+  const { wire, store, tab, secrets } = await startDevice(BACKENDS[0][1]());
+  const client = tab();
+  const list = await connected(collection(client, TEAM));
+  const visit = (work) => store.visit(privateDatabase(store.namespace, "records"), SCHEMAS.records, work);
+  const storedEdits = () => visit(({ edits }) => edits.getAll());
+  wire.cut();
+  await list.patch(`${TEAM}a`, { open: false });
+  const [edit] = await storedEdits();
+  wire.mode = "up";
+  client.reconnect();
+  await list.saved();
+  await expect.poll(storedEdits).toEqual([]);
+  await visit(({ edits }) => edits.put(edit, edit.id));
+  wire.cut();
+  expect(await forget(client, TEAM)).toEqual({ unsent: [] });
+  expect(await secrets()).toEqual([]);
+});
+
 it("[WEB145] answers that were on their way are not stored", async () => {
   const { tab, secrets, setMember } = await startDevice(indexedDb());
   const { promise: released, resolve: release } = Promise.withResolvers<void>();

@@ -73,6 +73,17 @@ export class EditStore {
     return this.#next;
   }
 
+  /**
+   * Removes the stored edits under the prefix that have left the queue, which a tab with a failing store can leave behind.
+   * The edits that may have replaced them are stored too (invariant 2). Rejects if the store fails.
+   */
+  async removeObsolete(prefix: string): Promise<void> {
+    const { edits } = await this.read();
+    const obsolete = edits.filter(({ id, name }) => name.startsWith(prefix) && this.#queue.hasRemoved(id));
+    const present = obsolete.flatMap(({ name }) => this.#queue.of(name));
+    if (obsolete.length) await this.#transact([...obsolete, ...present].map(({ id }) => id));
+  }
+
   /** Changes stored edits, which other tabs may have changed or removed. It never rejects. */
   amend(amended: readonly Edit[], change: (edit: Edit) => void): Promise<unknown> {
     return this.#database.connection

@@ -21,6 +21,10 @@ export class EditQueue {
     return this.#byId.get(id);
   }
 
+  hasRemoved(id: string): boolean {
+    return this.#removed.has(id);
+  }
+
   all(): Iterable<Edit> {
     return this.#byId.values();
   }
