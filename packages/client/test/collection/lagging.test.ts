@@ -197,6 +197,20 @@ it("[COL68] a refused patch that has lost is listed if its document reconnects o
   expect(await hiddenValues(peer)).toEqual(["Ann"]);
 });
 
+it("[COL73] a patch follows its record's rename, also after typing in a document that has not loaded", async () => {
+  const { peer, client, pumps, pump, release } = await startLagging();
+  pump.close();
+  await peer.rename(NAME, "pumps/2");
+  await put(peer, NAME, { note: "unrelated" });
+  const unloaded = client.open(NAME);
+  unloaded.doc.getText("text").insert(0, "typed");
+  await pumps.patch(NAME, { hours: 3 });
+  await unloaded.saved();
+  await release();
+  expect(await stored(peer, NAME)).toEqual({ note: "unrelated" });
+  expect(await stored(peer, "pumps/2")).toEqual({ ...PUMP, hours: 3 });
+});
+
 it("[COL64] a discard does not undo a patch that the document knows to be saved", async () => {
   const { peer, client, wire, pumps, pump, data, release } = await startLagging();
   await pumps.patch(NAME, { note: "Ann" });

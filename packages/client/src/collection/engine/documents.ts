@@ -10,6 +10,8 @@
  * 4. What only a document has received from a peer is unseen for a call on a record that a list has shown.
  * 5. What an unsent edit hides is not taken from a document as deleted. If a rule refuses that edit, it is joined with the
  *    later ones, and a peer would find no conflict.
+ * 6. A document is not given a patch of a saved record without that record. It would send the patch to whichever document
+ *    has the name by then.
  */
 import * as Y from "yjs";
 import { identifying } from "../../base/record-writers.ts";
@@ -92,10 +94,13 @@ export class DocumentBridge {
     return seen;
   }
 
-  afterWrite({ name, base, update, isHidden }: Edit): void {
+  afterWrite({ name, base, update, isHidden, creator }: Edit): void {
     // Invariant 3.
     if (isHidden) return;
+    const saved = creator === undefined ? this.#context.rows.get(name)?.state : undefined;
     for (const document of this.#openAs(name)) {
+      // Invariant 6. Its typing has become an edit of the record, so it has a writer in common with the patch's base.
+      if (saved && !document.exchange.isKnownToPeers && !sharesWriter(document, saved)) continue;
       // It could send neither the patch nor, after a discard, the earlier value.
       if (document.state.readOnly && document.state.connection === "connected") continue;
       const { clients } = document.doc.store;
