@@ -200,6 +200,7 @@ it("[COL68] a refused patch that has lost is listed if its document reconnects o
 it("[COL73] a patch follows its record's rename, also after typing in a document that has not loaded", async () => {
   const { peer, client, pumps, pump, release } = await startLagging();
   pump.close();
+  await until(() => pump.state.connection === "closed");
   await peer.rename(NAME, "pumps/2");
   await put(peer, NAME, { note: "unrelated" });
   const unloaded = client.open(NAME);
