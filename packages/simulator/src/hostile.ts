@@ -8,7 +8,7 @@
  */
 import type { DocumentSummary, Incarnation, Message, NodeContent, PeerId, ProcessId } from "@yarrow/protocol";
 import { decodeFrame, encodeFrame, encodeMessage, FINGERPRINT_VERSION, PROTOCOL_VERSION } from "@yarrow/protocol";
-import { PROTOCOL_VERSION_MIN } from "@yarrow/protocol";
+import { PROTOCOL_VERSION_MIN, REVOCATIONS_ROUND } from "@yarrow/protocol";
 import type { DocumentRow } from "@yarrow/replica";
 import * as Y from "yjs";
 import { HOSTILE } from "./checkers/traffic.ts";
@@ -21,6 +21,8 @@ import type { Random } from "./random.ts";
 const VISITS = 10;
 const VISIT_MS = [5_000, 60_000] as const;
 const LIE_EVERY_MS = 300;
+/** Invented nodes soon end a comparison of revocations and its link. Most answers fit, so that the visit goes on. */
+const FITTING_ANSWER_SHARE = 0.9;
 
 interface Visit {
   readonly connection: Connection;
@@ -120,6 +122,8 @@ export class Hostile {
     const random = this.#random;
     if (message.type === "ping")
       this.#send({ type: "pong", sequence: message.sequence, stopwatchMs: random.between(0, 9_999) });
+    else if (message.type === "nodes-ask" && message.round === REVOCATIONS_ROUND && random.chance(FITTING_ANSWER_SHARE))
+      this.#send({ type: "documents-ask", round: REVOCATIONS_ROUND, summaries: [], keys: [] });
     else if (message.type === "nodes-ask") {
       this.#send({
         type: "nodes",
