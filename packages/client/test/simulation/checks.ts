@@ -180,12 +180,10 @@ export function checkWrites(world): void {
   const { writes, changes } = world.ledger;
   for (const { tab, name, words, isTakenBack } of changes) {
     // A document sends what it has taken by itself, and gives it back to its list.
-    if (tab?.documentNames.has(name)) continue;
+    if (tab && [...tab.documents].some((document) => document.name === name)) continue;
     const [word] = words;
     const carrying = writes.filter((write) => write.words.includes(word));
-    // A rename can take the word into the refused edit of another name.
-    const judged = [...carrying, ...writes.filter((write) => write.name === name)];
-    if (carrying.length > 1 && judged.every(({ outcome }) => outcome === "saved"))
+    if (carrying.length > 1 && writes.every((write) => write.name !== name || write.outcome === "saved"))
       world.report("repeated", name, `${word} was sent ${carrying.length} times`);
     if (!isTakenBack || carrying.some(({ outcome }) => outcome === "saved")) continue;
     // A value that is replaced loses its content, but its item would still compete for the field.

@@ -255,12 +255,11 @@ async function writeAtOffice(world, { site, name }, patch) {
   const shown = wordsOf(await sites.records(site), name);
   const change = ledger.add({ name, patch, shown });
   ledger.arrived(change.words, name, sites.incarnation(site, name));
-  sites.beforeOfficeWrite = undefined;
   const isDone = await atOffice(world, site, `${describe(name, patch)}, and sees [${shown.join("")}]`, (peer) =>
     patch ? peer.write(name, patch, { format: "merge-patch", root: "data", shared: true }) : peer.delete(name),
   );
-  // A call without a base also replaces what a device has written since the office read the record.
-  if (isDone) for (const word of wordsIn(sites.beforeOfficeWrite)) change.seen.add(word);
+  // A patch without a base also replaces what has arrived since the office read the record.
+  if (isDone && patch) for (const word of wordsIn(sites.beforeOfficeWrite)) change.seen.add(word);
   change.promise = isDone ? "stored" : "rejected";
 }
 

@@ -28,8 +28,6 @@ export class Tab {
   /** All documents that it has opened, and those of them that it has not closed. */
   readonly documents = new Set();
   readonly #editors = new Set();
-  /** The names that those documents have had. */
-  readonly documentNames = new Set<string>();
   outbox;
   /** Whether a list has published a state that the checks have not seen. */
   hasChanged = false;
@@ -126,8 +124,6 @@ export class Tab {
     this.log(`opens ${name} as a document`);
     const document = this.client.open(name);
     this.documents.add(document);
-    this.documentNames.add(name);
-    document.on("renamed", ({ to }) => this.documentNames.add(to));
     this.#editors.add(document);
     return document;
   }
