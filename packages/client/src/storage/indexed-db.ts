@@ -106,13 +106,16 @@ function databaseOf(database: IDBDatabase, lost: () => void): Database {
 
 function storeOf(store: IDBObjectStore): ObjectStore {
   const bound = (range?: KeyRange): IDBKeyRange | undefined => range && IDBKeyRange.bound(...range);
-  // A frame's values have the frame's classes, so they would fail `instanceof`.
-  const read = <Value>(request: IDBRequest): Promise<Value> =>
-    frame ? resultOf<Value>(request).then((value) => structuredClone(value)) : resultOf(request);
+  // A request throws if its transaction has ended. Thrown into a task, that would leave the reads beside it unhandled.
+  const read = async <Value>(request: () => IDBRequest): Promise<Value> => {
+    const value = await resultOf<Value>(request());
+    // A frame's values have the frame's classes, so they would fail `instanceof`.
+    return frame ? structuredClone(value) : value;
+  };
   return {
-    get: (key) => read(store.get(key as IDBValidKey)),
-    getAll: (range, count) => read(store.getAll(bound(range), count)),
-    getAllKeys: (range, count) => read(store.getAllKeys(bound(range), count)),
+    get: (key) => read(() => store.get(key as IDBValidKey)),
+    getAll: (range, count) => read(() => store.getAll(bound(range), count)),
+    getAllKeys: (range, count) => read(() => store.getAllKeys(bound(range), count)),
     put: (value, key) => store.put(value, key as IDBValidKey),
     add: (value) => store.add(value),
     delete: (key) => {

@@ -146,6 +146,13 @@ describe("[WEB102] storage that is lost", () => {
     expect(lost).not.toHaveBeenCalled();
   });
 
+  it("rejects each read that the browser refuses at once, so a task can wait for those beside it", async () => {
+    const { connection } = connect(browserStorage);
+    const ended = await connection.transact(["rows"], "readonly", ({ rows }) => rows);
+    const outcomes = await Promise.allSettled([ended.get(0), ended.getAll(), ended.getAllKeys([0, 1])]);
+    expect(outcomes.map(({ reason }) => reason.name)).toEqual(Array(3).fill("TransactionInactiveError"));
+  });
+
   it("is not created again by a look at a copy that has just been removed", async () => {
     const { storage } = connect(browserStorage);
     expect((await inspectCopies(storage, "removed", undefined)).unsaved).toEqual([]);
