@@ -33,7 +33,8 @@ const CLOSE_CODES = [
   [
     "4404",
     "The tab's document was deleted or renamed. The peer has [asked for its " +
-      "edits](../guides/browser-clients.md#offline-copies) first. Discard the tab's copy and reload.",
+      "edits](../guides/browser-clients.md#offline-copies) first. If the reason begins with `saved: ` or `erased: `, " +
+      "discard the tab's copy and reload. With any other reason, first let the user keep their text.",
   ],
   ["4408", "A connection without a credential sent nothing for 60 s. y-websocket never causes this."],
   ["4413", "A frame or the document exceeds 32 MiB."],

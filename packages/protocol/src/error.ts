@@ -183,8 +183,8 @@ export type YarrowErrorCode =
   /**
    * The change feed cannot continue from this cursor. The cursor belongs to another peer, the data folder was restored
    * from an older copy, or later changes have left the history window. A consumer that falls behind the history window
-   * gets this error too, so no change is ever skipped silently. Read all documents again, then follow from a new
-   * cursor. A longer `--history` lets consumers stay away longer.
+   * gets this error too, so no change is ever skipped silently. Get a new cursor, then read all documents again, and
+   * follow from that cursor. A longer `--history` lets consumers stay away longer.
    *
    * A sorted list of records gives it if a page ended between two long values that begin alike, and both have changed.
    * Start that list again.

@@ -74,15 +74,59 @@ class Tab {
 
 const bodyOf = async (peer: Peer, name: string): Promise<unknown> => (await peer.show(name))?.roots["body"]?.value;
 
+/** A tab that runs the guide's code for offline copies. */
+function offlineTab(release: Release, { url }: Peer, name: string, offerToKeep: (doc: Y.Doc) => Promise<void>): Tab {
+  return new Tab((reload) => {
+    const page = { peer: url, name, offerToKeep, location: { reload } };
+    const given = { Y, ...indexeddb, WebsocketProvider: RELEASES[release], ...page };
+    return runPiece("Offline copies", 1, given, "{ doc, provider }");
+  });
+}
+
+/** Opens a document's offline copy without a provider, and returns its text after `change`. */
+async function offlineText(name: string, change: (text: Y.Text) => void = () => {}): Promise<string> {
+  const doc = new Y.Doc();
+  const copy = new indexeddb.IndexeddbPersistence(name, doc);
+  await copy.whenSynced;
+  change(doc.getText("body"));
+  await copy.destroy();
+  return doc.getText("body").toJSON();
+}
+
 describe.each(Object.keys(RELEASES) as Release[])("a page with y-websocket %s", (release) => {
+  it("[HND1] keeps its offline copy of a deleted document until the user has taken the unsaved text", async () => {
+    let access: "read" | "write" = "write";
+    const peer = await startPeer({ authorize: () => ({ user: "ann", access }) });
+    const name = `unsaved/${release}`;
+    const offered: string[] = [];
+    const dialog = Promise.withResolvers<void>();
+    const tab = offlineTab(release, peer, name, (doc) => {
+      offered.push(doc.getText("body").toJSON());
+      return dialog.promise;
+    });
+    await tab.open();
+    await until(() => tab.text !== undefined);
+    tab.text?.insert(0, "saved");
+    await until(async () => (await bodyOf(peer, name)) === "saved");
+    await tab.close();
+    await until(() => peer.status().sessions === 0);
+    await offlineText(name, (text) => text.insert(5, " and unsaved"));
+    access = "read";
+    await peer.delete(name);
+
+    await tab.open();
+    await expect.poll(() => offered).toEqual(["saved and unsaved"]);
+    expect(await offlineText(name)).toBe("saved and unsaved");
+    dialog.resolve();
+    await until(() => tab.text?.toString() === "");
+    expect(await offlineText(name)).toBe("");
+  });
+
   it("[REL20] and an offline copy of a deleted document starts over, in every tab", async () => {
     const peers = (await startLine(2)) as [Peer, Peer];
     const name = `deleted/${release}`;
-    const open = ({ url }: Peer): Tab =>
-      new Tab((reload) => {
-        const given = { Y, ...indexeddb, WebsocketProvider: RELEASES[release], peer: url, name, location: { reload } };
-        return runPiece("Offline copies", 1, given, "{ doc, provider }");
-      });
+    const offered: Y.Doc[] = [];
+    const open = (peer: Peer): Tab => offlineTab(release, peer, name, async (doc) => void offered.push(doc));
     const [one, two] = [open(peers[0]), open(peers[1])];
     await Promise.all([one.open(), two.open()]);
     await until(() => one.text !== undefined && two.text !== undefined);
@@ -99,6 +143,7 @@ describe.each(Object.keys(RELEASES) as Release[])("a page with y-websocket %s", 
       return one.text?.toString() === "new";
     });
     expect(await bodyOf(peers[1], name)).toBe("new");
+    expect(offered).toEqual([]);
   });
 });
 
