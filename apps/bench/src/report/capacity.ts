@@ -24,10 +24,10 @@ export function planningValues(run: Run): string[] {
     ...[service.size("spaces"), service.size("spaces", -1)].map((busy) => [
       `Updates per second in total, ${formatFigure(busy)} busy spaces`,
       plannedRate(run, busy),
-      `The ${formatFigure(serviceRate(run, busy))} of the hosted service took ${about(100 * mainCores(run, busy))} % of a main thread; scaled to ${100 * MAIN_CORES_MAX} %`,
+      `In the hosted service, ${formatFigure(serviceRate(run, busy))} updates per second took ${about(100 * mainCores(run, busy))} % of a main thread; scaled to ${100 * MAIN_CORES_MAX} %`,
     ]),
     ["Mostly idle spaces", count, `They used ${spaces.text(count, "% of a core")} % of a core`],
-    ["Documents in one space", site.option("records", -1), "The largest size in the run, which is not a limit"],
+    ["Documents in one space", site.option("records", -1), "The largest number measured, which is not a limit"],
   ];
   return [formatMarkdown(HEAD, rows)];
 }
@@ -48,10 +48,10 @@ export function memoryUse({ day, spaces, service, "service-limited": limited, gr
       `A peer of the hosted service with ${service.option("spaces", -1)} spaces and ${service.option("tabs")} tabs`,
       peakOf(service),
     ],
-    [`The same with a limit of ${limited.option("memory")} MiB`, peakOf(limited)],
+    [`The same peer when told that it has ${limited.option("memory")} MiB (not enforced)`, peakOf(limited)],
     ["A peer that writes records, also in bulk", `${about(backend.number("without an index"))} MB`],
     [
-      "A peer with SQL and single writes, including the query processes",
+      "A peer that writes one record at a time and serves SQL, with its query processes",
       `${about(backend.number("with an index"))} MB`,
     ],
   ];

@@ -26,7 +26,7 @@ const UNMEASURED = [
   `**Several large documents.** Other users wait while several very large updates arrive at once, and while large documents
     cross a slow link (\`compare --only uploads,slow-link\`). Several of the largest writes at once can exhaust a small
     container, especially with search.`,
-  `**Old stores.** Deletion markers and author records stay after compaction, so an old store is larger and starts more
+  `**Old stores.** Deletion markers and author entries stay after compaction, so an old store is larger and starts more
     slowly than a new one with the same content (\`ageing\`). With \`load\` and a consumer, a deletion can leave one more
     permanent record.`,
   `**Search.** Indexing costs more for scripts other than Latin, and most for those without spaces, such as Chinese. Under a

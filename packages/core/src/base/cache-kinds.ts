@@ -30,8 +30,8 @@ export const CACHE_KINDS = {
     sizeMax: 50_000,
   },
   "open-attributions": {
-    holds: "A document's author records of the current minute",
-    onMiss: "The author records gain a line",
+    holds: "A document's author entries of the current minute",
+    onMiss: "The author entries gain a line",
     unit: "entries",
     sizeMax: 50_000,
   },

@@ -38,7 +38,7 @@ const health = z
     reportedMs: amount.describe("The time since the report arrived. A peer reports only changes."),
   })
   .nullable()
-  .describe("The other peer's last report. Releases before 0.6.0 send none.");
+  .describe("The other peer's last report. Older peers may send none.");
 
 export const linkReport: z.ZodType<LinkReport> = z.object({
   peerId: peerId.nullable(),
