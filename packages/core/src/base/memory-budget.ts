@@ -60,7 +60,7 @@ export function isMemorySmall(limitBytes: number = lowestMemoryLimit()): boolean
 }
 
 /** The replica's defaults for the limits that trade only speed for memory. Explicit `limits` override them. */
-export function replicaBudgets(limitBytes?: number, share = 1): Partial<ReplicaConfig> {
+export function replicaBudgets(limitBytes: number = lowestMemoryLimit(), share = 1): Partial<ReplicaConfig> {
   const scaled = [
     "entryCacheBytesMax",
     "answerCacheBytesMax",

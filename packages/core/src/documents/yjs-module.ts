@@ -43,6 +43,7 @@ export function refuseForeign(yjs: YjsModule, doc: Y.Doc, transaction: Y.Transac
 }
 
 function checkYjs(given: unknown): YjsModule {
+  if (given === Y) return Y;
   const complaint = complaintAbout(given);
   if (complaint === undefined) return given as YjsModule;
   throw new YarrowError("YARROW_CONFIG_INVALID", `yjs must be the module Yjs 13, not ${complaint}`, { hint: HINT });

@@ -92,7 +92,7 @@ export class LargeDocuments {
    */
   *listGroups(prefix: string, part: string, thresholds: () => GroupThresholds): Generator<string[]> {
     if (this.zones.groups?.prefix !== prefix || this.zones.groups.part !== part)
-      this.zones.groups = { prefix, part, cells: {} };
+      this.zones.groups = { prefix, part, cells: this.#initialCells(prefix) };
     const { cells } = this.zones.groups;
     const members = "FROM document WHERE name > ? AND name < ? AND incarnation % 2 = 1 AND instr(name, ?) > 0";
     const listCells = this.#connection.query<[string]>(
@@ -109,6 +109,13 @@ export class LargeDocuments {
       const used = (cells[range] ??= listCells.all(from, `${from}g`, part).flat());
       yield used.flatMap((cell) => page.all(prefix + cell, `${prefix}${cell}g`, part, count, bytes).flat());
     }
+  }
+
+  /** If no name has the prefix, as in a new store, all ranges are known to be empty without a query for each. */
+  #initialCells(prefix: string): Record<number, string[]> {
+    const first = this.#connection.query("SELECT 1 FROM document WHERE name > ? AND name < ? LIMIT 1");
+    if (first.get(prefix, `${prefix}g`) !== undefined) return {};
+    return Object.fromEntries(Array.from({ length: KEY_RANGES }, (_, range) => [range, []]));
   }
 }
 
