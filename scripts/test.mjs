@@ -46,7 +46,8 @@ const shownLinesMax = 300;
 const stepLimitMs = 86 * 60_000;
 
 const install = { name: "install", command: "npm", args: ["run", "--silent", "setup"], counts: true };
-const build = { name: "build", command: "npm", args: ["run", "--silent", "build"] };
+// The compiler is a Go program, which by default spends a fifth of its time collecting garbage.
+const build = { name: "build", command: "npm", args: ["run", "--silent", "build"], env: { GOGC: "400" } };
 const checksOfSources = [
   { name: "format", command: "oxfmt", args: ["--check"] },
   { name: "unused code", command: "knip", args: [] },

@@ -7,6 +7,10 @@ interface State {
   readonly restore: (name: string, value: never) => void;
 }
 
+interface Trace {
+  stack?: string;
+}
+
 type Listener = (...values: unknown[]) => void;
 
 const EMITTERS: Record<string, NodeJS.EventEmitter> = { process, stdout: process.stdout, stderr: process.stderr };
@@ -104,26 +108,37 @@ function watchListeners([name, emitter]: [string, NodeJS.EventEmitter]): () => s
  */
 function watchIntervals(settleMs: number): () => Promise<string[]> {
   const original = globalThis.setInterval;
-  const origins = new Map<NodeJS.Timeout, Error>();
+  const origins = new Map<NodeJS.Timeout, Trace>();
   const isRunning = (timer: NodeJS.Timeout): boolean => Reflect.get(timer, "_destroyed") !== true;
   const running = (): NodeJS.Timeout[] => [...origins.keys()].filter(isRunning);
   // Formatting a stack is slow, so it is done only for the timers that are left.
-  const callerOf = (timer: NodeJS.Timeout): string => origins.get(timer)?.stack?.split("\n")[2]?.trim() ?? "";
+  const callerOf = (timer: NodeJS.Timeout): string => origins.get(timer)?.stack?.split("\n")[1]?.trim() ?? "";
   let pruneAt = 0;
-  globalThis.setInterval = ((...values: Parameters<typeof setInterval>) => {
+  const watched = (...values: Parameters<typeof setInterval>): NodeJS.Timeout => {
     // A stopped timer would otherwise keep its peer in memory until the end of the file.
     if (origins.size > pruneAt) {
       for (const timer of origins.keys()) if (!isRunning(timer)) origins.delete(timer);
       pruneAt = 2 * origins.size;
     }
     const timer = original(...values);
-    origins.set(timer, new Error());
+    origins.set(timer, traceCaller(watched));
     return timer;
-  }) as typeof setInterval;
+  };
+  globalThis.setInterval = watched as typeof setInterval;
   return async () => {
     globalThis.setInterval = original;
     for (const timer of running()) if (/node_modules|node:/.test(callerOf(timer))) clearInterval(timer);
     for (let waitedMs = 0; waitedMs < settleMs && running().length > 0; waitedMs += 10) await delay(10);
     return running().map((timer) => `an interval timer that was started ${callerOf(timer)}`);
   };
+}
+
+/** Captures only the frame that called `callee`. The runner's limit of 100 frames would slow down every peer's start. */
+function traceCaller(callee: (...values: never[]) => unknown): Trace {
+  const trace: Trace = {};
+  const limit = Error.stackTraceLimit;
+  Error.stackTraceLimit = 1;
+  Error.captureStackTrace(trace, callee);
+  Error.stackTraceLimit = limit;
+  return trace;
 }

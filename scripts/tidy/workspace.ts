@@ -4,7 +4,7 @@
  */
 import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { join, relative, sep } from "node:path";
-import { parseSync, visitorKeys } from "oxc-parser";
+import { parseSync, rawTransferSupported, visitorKeys } from "oxc-parser";
 import type { Node, Program } from "oxc-parser";
 
 export interface Violation {
@@ -94,7 +94,8 @@ function parseModules(files: ReadonlyMap<string, string>): Map<string, Module> {
 
 /** Parses one module and lists its static imports, re-exports and dynamic imports. */
 function parseModule(path: string, text: string): Module {
-  const { program, module, errors } = parseSync(path, text);
+  // Raw transfer builds the same tree without JSON, in half the time.
+  const { program, module, errors } = parseSync(path, text, { experimentalRawTransfer: rawTransferSupported() });
   const [error] = errors;
   if (error !== undefined) throw new Error(`${path} does not parse: ${error.message}`);
   const lineStarts = [0];
@@ -109,10 +110,12 @@ function parseModule(path: string, text: string): Module {
     const specifier = found.entries[0]?.moduleRequest?.value;
     if (specifier !== undefined) imports.push({ specifier, line: lineOf(found.start) });
   }
-  visit(program, (node) => {
-    const specifier = node.type === "ImportExpression" ? literal(node.source) : undefined;
-    if (specifier !== undefined) imports.push({ specifier, line: lineOf(node.start) });
-  });
+  if (module.dynamicImports.length > 0) {
+    visit(program, (node) => {
+      const specifier = node.type === "ImportExpression" ? literal(node.source) : undefined;
+      if (specifier !== undefined) imports.push({ specifier, line: lineOf(node.start) });
+    });
+  }
   return { path, text, program, imports, lineOf };
 }
 
