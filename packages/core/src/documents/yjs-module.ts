@@ -43,6 +43,7 @@ export function refuseForeign(yjs: YjsModule, doc: Y.Doc, transaction: Y.Transac
 }
 
 function checkYjs(given: unknown): YjsModule {
+  // Yarrow's own copy needs no probe.
   if (given === Y) return Y;
   const complaint = complaintAbout(given);
   if (complaint === undefined) return given as YjsModule;
