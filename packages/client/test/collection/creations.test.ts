@@ -1,5 +1,5 @@
 /** New records that several tabs, documents or sites have a part in. */
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import * as Y from "yjs";
 import { useIndexedDb } from "../../../core/test/indexed-db.ts";
 import { settle, startLine, startPeer, until } from "../../../core/test/peers.ts";
@@ -51,13 +51,20 @@ it.each([
   expect(await stored(peer, "pumps/2")).toBeUndefined();
 });
 
-it("[COL70] the losing value is listed if two tabs have created a refused record", async () => {
+it.each([0, 1])("[COL70] the losing value is listed if two tabs create a refused record %i ms apart", async (gapMs) => {
   const validate = { "pumps/": ({ after }) => (after.data.price ? undefined : "No price") };
   const peer = await startPeer({ authorize, validate, query: false });
   const offline = crypto.randomUUID();
   const wire = await Wire.to(peer);
   const tabs = [(await loadPumps([wire], { offline })).pumps, (await loadPumps([wire], { offline })).pumps];
-  await Promise.all(tabs.map((pumps, tab) => pumps.patch(NAME, { note: `tab ${tab}`, [tab]: true })));
+  const startedAt = Date.now();
+  const patches = tabs.map((pumps, tab) => {
+    const clock = vi.spyOn(Date, "now").mockReturnValue(startedAt + tab * gapMs);
+    const patched = pumps.patch(NAME, { note: `tab ${tab}`, [tab]: true });
+    clock.mockRestore();
+    return patched;
+  });
+  await Promise.all(patches);
   const [pumps] = tabs;
   await until(() => shown(pumps)[1][1]);
   await expect(pumps.saved()).rejects.toMatchObject({ code: "invalid" });

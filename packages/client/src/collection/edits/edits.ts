@@ -123,8 +123,10 @@ export class Edits {
   }
 
   /** Marks the edit, or the one that has replaced it meanwhile. */
-  refuse({ name, order }: Edit, refusal: Refusal): void {
-    const edit = this.#context.queue.of(name).find((other) => other.order === order);
+  refuse({ id, name, order }: Edit, refusal: Refusal): void {
+    const { queue } = this.#context;
+    // The id comes first, because the edits that two tabs make in one millisecond have the same order.
+    const edit = queue.get(id) ?? queue.of(name).find((other) => other.order === order);
     if (!edit || isSameJson(refusal, edit.refused)) return;
     edit.refused = refusal;
     this.#context.touch(name);
