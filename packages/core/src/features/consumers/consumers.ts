@@ -174,6 +174,7 @@ export class Consumers {
       log: options.log,
       conflicts: this.#parts.conflicts,
       token: (name) => encodeTokenText(replica.stateToken(name, clock())),
+      holdsUsers: () => replica.notYet() !== undefined,
       cluster: () => {
         const { filling, links } = replica.status(clock());
         return { filling, hasLinks: links.length + options.peers.length + store.listAddresses().length > 0 };

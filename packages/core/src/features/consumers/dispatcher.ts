@@ -61,6 +61,8 @@ export interface DispatcherHost extends Pick<BacklogOptions, "isOnlyLoaded"> {
   readonly log: (line: LogLine) => void;
   /** The stage of the initial sync, and whether this peer has or expects links. */
   readonly cluster: () => { readonly filling: string | undefined; readonly hasLinks: boolean };
+  /** Whether users are waiting for this peer's sync. */
+  readonly holdsUsers: () => boolean;
   /** A consistency token for a document's current state. */
   readonly token: (name: string) => string;
 }
@@ -363,6 +365,11 @@ export class Dispatcher {
   #continueTakeOver(takeOver: TakeOver, now: number): void {
     const { queue, canRead } = this.#backlog;
     const isEmpty = queue.size === 0 && !canRead;
+    // A kept folder knows neither its group nor what it has missed before its sync. A flush or a close cannot wait for that.
+    if (this.#host.holdsUsers() && (isEmpty || this.#flushes.isEmpty)) {
+      this.#deliversFrom = now + CONSUMER_DISCOVERY_MS;
+      return;
+    }
     if (this.#heldBy !== undefined || this.#reservations.isAsking || (now < this.#deliversFrom && !isEmpty)) return;
     const next = this.#reservations.size > 1 ? takeOver.next(this.#host.store.lastSequence(), now) : "done";
     this.#schedule(0);
