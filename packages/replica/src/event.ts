@@ -161,6 +161,8 @@ export interface DeleteDocument {
   readonly ending?: Ending | undefined;
   /** The state vector to mark as seen, if it is not the current one. */
   readonly seen?: ReadonlyMap<number, number> | undefined;
+  /** Further marks for the fence, which therefore reach every peer together with the deletion. */
+  readonly marks?: readonly number[] | undefined;
   /** Reserved names that are created in the same batch, as records without content, unless the request is refused. */
   readonly records?: readonly string[] | undefined;
 }

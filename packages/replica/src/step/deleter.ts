@@ -42,6 +42,7 @@ export function stageDeletion(
   const clocks = event.seen ?? entry.lattice.stateVector;
   if (forGood === true) catalog.joinFence(staged, erasedMarks(entry));
   catalog.move(staged, next, ending === undefined ? [] : endingMarks(incarnation, ending, clocks));
+  if (event.marks !== undefined) catalog.joinFence(staged, event.marks);
   if (ending !== undefined && isFenceFull(entry.fence)) catalog.joinFence(staged, [summaryMark(incarnation, clocks)]);
   staged.movedBy(by);
   staged.announce = true;

@@ -16,7 +16,7 @@ import type { CopiesPolicy } from "../copies/copies-policy.ts";
 import type { CopyRequests } from "../copies/copies.ts";
 import { absorbedByEmpty } from "../document/lattice/absorb.ts";
 import { Contribution } from "../document/lattice/contribution.ts";
-import { reusedMark, seenMarks } from "../document/fences/fence-marks.ts";
+import { isRowMark, reusedMark, seenMarks } from "../document/fences/fence-marks.ts";
 import { creationMarks, isOriginMark } from "../document/fences/origins.ts";
 import { isReservedName } from "../document/names/reserved-names.ts";
 import type { ScannedUpdate } from "../document/encoding/scan-update.ts";
@@ -208,7 +208,7 @@ function areRelated({ incarnation, fence }: ImportState, entry: Entry, { clocks 
   const theirs = new Set([...fence, ...clocks.keys()]);
   const ours = new Set([...entry.fence, ...entry.lattice.clientIds()]);
   const [loser, winner] = incarnation < entry.incarnation ? [theirs, ours] : [ours, theirs];
-  const writers = [...loser].filter((id) => !isOriginMark(id));
+  const writers = [...loser].filter((id) => !isOriginMark(id) && !isRowMark(id));
   const shared = writers.filter((client) => winner.has(client));
   return shared.length === writers.length || showCommonHistory(shared);
 }

@@ -34,10 +34,13 @@ export const SUBJECTS = {
   movedFile: 15,
   movedDeletions: 16,
   movedDeleteSet: 17,
+  row: 18,
 } as const;
 /** A summary mark is one of these many ids, from the same number upwards. Nearly all client ids are larger. */
 const SUMMARIES = 2 ** 26;
 const TEMPLATE_WRITERS_MAX = 16;
+/** The value of every {@link rowMark}. */
+const ROW_VALUE = VALUES - 2;
 
 /** The marks for the end of an incarnation whose state vector was `clocks`. */
 export function endingMarks(incarnation: Incarnation, ending: Ending, clocks: ReadonlyMap<number, number>): number[] {
@@ -135,6 +138,15 @@ export function foreignMark(incarnation: Incarnation, peer: number, origin: numb
 /** See `restores.ts`. */
 export function restoredMark(source: Incarnation, restored: Incarnation, origin: number): number {
   return markOf(SUBJECTS.restored, restored, origin) + (source % VALUES);
+}
+
+/** States a fact about the row that the application's database has for the name. `fact` is a hash. */
+export function rowMark(incarnation: Incarnation, fact: number): number {
+  return markOf(SUBJECTS.row, incarnation, fact) + ROW_VALUE;
+}
+
+export function isRowMark(id: number): boolean {
+  return isMark(id) && id % VALUES === ROW_VALUE;
 }
 
 /** Also true for the 53-bit client ids of earlier releases. */
