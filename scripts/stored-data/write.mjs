@@ -15,6 +15,7 @@ import * as Y from "yjs";
 import { until } from "../compare/corpus/observe.mjs";
 import { authorize, editAs, lineTo, settle, site, sitesWithConflicts } from "../compare/corpus/sites.mjs";
 import { saveIndexedDb } from "./indexed-db.mjs";
+import { writeWiki } from "./wiki.mjs";
 
 const ORDERS = ["deleted", "ended", "patched", "recreated", "refused", "renamed", "untouched"];
 /** Before 0.7.0, the edit that breaks the rule is made offline, and is refused after the upgrade. */
@@ -23,9 +24,12 @@ const HAS_RULES = "WriteRefusedError" in core;
 const IS_SINCE_0_9 = manifest.version.localeCompare("0.9.0", "en", { numeric: true }) >= 0;
 /** Marks of `forget`, withheld rows and the originals of patches exist since 0.10.0. */
 const IS_SINCE_0_10 = "forget" in outboxes;
+/** Row revisions, front matter and hidden content exist since 0.11.0. */
+const IS_SINCE_0_11 = manifest.version.localeCompare("0.11.0", "en", { numeric: true }) >= 0;
 /** It wins against every device. */
 const HIGHEST_CLIENT = 2 ** 32 - 1;
-const validate = { "orders/": ({ after }) => (after?.data?.count < 0 ? "negative" : undefined) };
+const refuseNegative = ({ after }) => (after?.data?.count < 0 ? "negative" : undefined);
+const validate = { "orders/": refuseNegative, "drafts/": refuseNegative };
 
 mkdirSync("out");
 const { office, shop } = await sitesWithConflicts(["price"], {
@@ -41,6 +45,7 @@ const sqlite = database && (await import("@yarrow/core/client/sqlite"));
 const storage = sqlite?.sqliteStorage(database);
 const stores = storage ? [{}, { storage }] : [{}];
 if (IS_SINCE_0_10) await withholdPrice();
+if (IS_SINCE_0_11) await hideContent();
 const devices = await Promise.all(stores.map(syncDevice));
 if (IS_SINCE_0_10) await Promise.all(devices.map(forgetTeam));
 if (IS_SINCE_0_9) await orphanEdits();
@@ -63,6 +68,7 @@ await settle(office);
 await office.backup("out/office.backup");
 await office.close();
 copyFileSync("office/yarrow.db", "out/office.db");
+if (IS_SINCE_0_11) await writeWiki();
 process.exit(0);
 
 async function fillOffice() {
@@ -133,6 +139,24 @@ async function hidePatches() {
     await until(() => task.doc.getMap("data").get("owner") === "ann");
     Y.applyUpdate(task.doc, update);
   }
+}
+
+/** Another user's value waits behind a refused edit, and loses to Bob's meanwhile. */
+async function hideContent() {
+  await office.writeRecords([{ name: "drafts/hidden", value: { owner: "nobody" } }]);
+  const clients = stores.map((options) => connect({ peers: [office.url], token: "cleo", offline: "cleo", ...options }));
+  const drafts = clients.map((client) => client.open("drafts/hidden"));
+  for (const draft of drafts) {
+    const data = draft.doc.getMap("data");
+    await until(() => draft.state.storage === "ready" && data.size > 0);
+    data.set("count", -1);
+    data.set("owner", "cleo");
+    await until(() => draft.state.error);
+  }
+  await editAs(office, "drafts/hidden", HIGHEST_CLIENT, "bob", (doc) => doc.getMap("data").set("owner", "bob"));
+  await until(() => drafts.every(({ doc }) => doc.getMap("data").get("owner") === "bob"));
+  for (const client of clients) client.close();
+  await storage.idle();
 }
 
 async function syncDevice(options) {

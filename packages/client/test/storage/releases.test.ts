@@ -85,7 +85,8 @@ async function upgrade(file, release) {
   const peer = await startPeer({ data, cluster: "corpus", validate, authorize });
   const wire = await Wire.to(peer);
   const storage = await STORES[file](release);
-  return { peer, wire, start: () => startClient({ peers: [wire.url], token: "ann", offline: "ann", storage }) };
+  const start = (user = "ann") => startClient({ peers: [wire.url], token: user, offline: user, storage });
+  return { peer, wire, start };
 }
 
 async function expectSent(release, peer, box, orders) {
@@ -182,6 +183,16 @@ describe.for(sweep(CASES.filter(([, release]) => isSince("0.10.0", release))))("
     offline.client.close();
     const online = await openTeam("up");
     await expect.poll(online.shown).toEqual([{ plan: { title: "Forgotten" } }, { title: "Forgotten" }]);
+  });
+});
+
+describe.for(CASES.filter(([, release]) => isSince("0.11.0", release)))("%s of %s", ([file, release]) => {
+  it("[STO38] sends the content that a merge has hidden, which becomes a conflict", async () => {
+    const { peer, start } = await upgrade(file, release);
+    await start("cleo").open("drafts/hidden").saved();
+    await settle(peer);
+    expect((await peer.record("drafts/hidden")).value).toEqual({ count: -1, owner: "bob" });
+    expect(await peer.conflicts({ prefix: "drafts/" })).toMatchObject([{ path: ["owner"], value: "cleo" }]);
   });
 });
 
