@@ -34,6 +34,8 @@ export const SCENARIOS: Readonly<Record<string, Plan>> = {
   "settings/all": RANDOM,
   "client/all": FIXED,
   "moves/all": FIXED,
+  "rows/all": FIXED,
+  "markdown-files/all": FIXED,
 };
 
 export interface Compared {

@@ -159,6 +159,8 @@ async function records() {
   await http("GET /search", { q: "tea", limit: 1, timeoutMs });
   await http("GET /search", { q: "green te", typeahead: true, timeoutMs });
   await http("GET /search", {});
+  await http("GET /records", { prefix: "items/", count: true, timeoutMs });
+  await http("GET /records", { prefix: "items/", sort: "title", fold: true, timeoutMs }, {}, found);
   await http("POST /query/rebuild");
   const pulled = (lines) =>
     inOrder(lines.flatMap((line) => line.records).map((one) => ({ ...one, state: typeof one.state })));
