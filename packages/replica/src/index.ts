@@ -96,6 +96,7 @@ export {
   seenMarks,
   loadedWritersTest,
   templateMarks,
+  rowMark,
   summaryMark,
   wasSeen,
   withoutRenames,
