@@ -10,6 +10,7 @@ export function signToken(user: string, privateKey: KeyObject): Promise<string> 
   return new SignJWT({ docs: { "notes/*": "manage", "drafts/*": "manage" } })
     .setProtectedHeader({ alg: "ES256" })
     .setSubject(user)
+    .setIssuedAt()
     .setExpirationTime("15m")
     .sign(privateKey);
 }

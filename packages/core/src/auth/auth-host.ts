@@ -42,6 +42,8 @@ export interface AuthService {
   readonly limitsItself?: boolean;
 }
 
+const UNDATED_WARNING_INTERVAL_MS = 3_600_000;
+
 const SERVICES = new WeakMap<Authorize, AuthService>();
 const HOSTS = new WeakMap<AskingRequest, AuthHost>();
 
@@ -61,6 +63,7 @@ export class AuthHost {
   readonly limitsItself: boolean;
   readonly #attached = new Map<AuthService, (() => void) | undefined>();
   readonly #health = new HookHealth(() => this.updateProblems());
+  #nextUndatedWarningMs = 0;
   #isClosed = false;
 
   constructor(authorize: Authorize, parts: AuthHostParts, policy: AuthPolicy) {
@@ -89,6 +92,14 @@ export class AuthHost {
       if (before !== undefined) return before;
     }
     return undefined;
+  }
+
+  /** Failed authentications share one log line a minute, in which any other failure could hide this one. */
+  warnOfUndatedToken(user: string): void {
+    if (Date.now() < this.#nextUndatedWarningMs) return;
+    this.#nextUndatedWarningMs = Date.now() + UNDATED_WARNING_INTERVAL_MS;
+    const message = "a token without a usable iat claim counts as revoked; sign tokens with iat, in seconds since 1970";
+    this.parts.log({ level: "warn", message, fields: { user } });
   }
 
   forget(matches: GrantFilter): void {

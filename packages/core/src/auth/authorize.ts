@@ -15,7 +15,7 @@ import { AuthHost } from "./auth-host.ts";
 import type { AuthHostParts, AuthPolicy } from "./auth-host.ts";
 import { isBackendGrant } from "./backend-token.ts";
 import { reporterOf } from "./held-reports.ts";
-import { refusesUser, refusingUser } from "./refused-users.ts";
+import { reasonToRefuse, refusesUser, refusingUser } from "./refused-users.ts";
 import type { GrantFilter, RevocationList, Subject } from "./revocation-list.ts";
 
 export type { Subject };
@@ -185,7 +185,8 @@ function readAnswer(answer: unknown): Grant | Refused {
   const grant: Grant = { ...readGrant(answer), ...(isBackendGrant(answer) && { isBackend: true }) };
   const now = Date.now();
   if (grant.until > now) return grant;
-  return refusesUser(answer) ? refusingUser(expired(grant.until, now)) : expired(grant.until, now);
+  const refused = expired(grant.until, now);
+  return refusesUser(answer) ? refusingUser({ ...refused, reason: reasonToRefuse(answer) ?? refused.reason }) : refused;
 }
 
 /** Throws a TypeError for an invalid grant. The grant may have expired. */

@@ -30,6 +30,9 @@ export interface TokenOptions extends IssuerSetOptions {
 const TOKEN_LENGTH_MAX = 16_384;
 /** How often a session that relies on the grace period is checked again. */
 const GRACE_RECHECK_MS = 5 * 60_000;
+/** It must fit into the 123 bytes of a WebSocket close reason. */
+const UNDATED_TOKEN =
+  "the permission has expired: after a revocation, a token needs the claim iat, in seconds since 1970";
 
 const ISSUER_SETS = new WeakMap<Authorize, IssuerSet>();
 
@@ -65,9 +68,12 @@ export function authorizeByToken(options: TokenOptions): Authorize {
     if (access === "manage" && isRevoking(request)) noteManaged(request, name ?? prefix ?? "", managesAll);
     const credential = { user, issuedAtMs: issuedAtMs(claims), managesAll: access === "manage" && managesAll("") };
     const revokedAt = hostOf(request)?.revokedAt(request, credential, subjectOf({ name, prefix }));
+    if (revokedAt === undefined) return { user, access, until, ...restrictionsOf(claims) };
     // A revoked token counts as expired, so that a user who still has the right returns with a new one.
-    if (revokedAt !== undefined) return refusingUser({ user, access, until: Math.min(until, revokedAt, Date.now()) });
-    return { user, access, until, ...restrictionsOf(claims) };
+    const revoked = { user, access, until: Math.min(until, revokedAt, Date.now()) };
+    if (credential.issuedAtMs !== undefined || until <= clock()) return refusingUser(revoked);
+    hostOf(request)?.warnOfUndatedToken(user);
+    return refusingUser(revoked, UNDATED_TOKEN);
   };
   ISSUER_SETS.set(authorize, set);
   registerService(authorize, set);

@@ -8,7 +8,7 @@ import { authorizeByToken } from "../../../src/auth/token-authorize.ts";
 import { authorizeByUrl } from "../../../src/auth/url-authorize.ts";
 import { Quota } from "../../../src/features/revocations/quota.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../../peers.ts";
-import { caller, signJwt, startApplication, statusOf, syncedTab } from "../../integration/application.ts";
+import { caller, openTab, signJwt, startApplication, statusOf, syncedTab } from "../../integration/application.ts";
 
 const DAY_MS = 86_400_000;
 const key = createApplicationKey();
@@ -61,6 +61,29 @@ describe("[APP10] revocation", () => {
     expect(await Promise.all(tokens.map((one) => probe(again, one)))).toEqual([401, 401, 401]);
     expect(await probe(again, sign("ann", { iat: Date.now() / 1_000 }))).toBe(404);
     expect(await probe(again, sign("bob", { iat: undefined }))).toBe(404);
+  });
+
+  test.each([
+    ["is missing", undefined],
+    ["is in milliseconds", Date.now()],
+  ])("the refusal and the log name iat if it %s, also after another failure", async (_, iat) => {
+    const lines = [];
+    const peer = await start({ log: (line) => lines.push(line) });
+    await peer.revoke({ user: "ann" });
+    const read = async (token) => caller(peer, token)("GET", "/documents/none");
+    const dated = await (await read(await sign("ann"))).json();
+    expect(dated.error).toContain("valid until");
+
+    const token = await sign("ann", { iat });
+    const response = await read(token);
+    const refusal = await response.json();
+    expect(response.status).toBe(401);
+    expect(refusal).toEqual({ ...dated, error: expect.stringContaining("the claim iat") });
+    const { provider } = openTab(peer, "plan", { token });
+    const { code, reason } = await new Promise((resolve) => provider.once("connection-close", resolve));
+    expect({ code, reason }).toEqual({ code: 4501, reason: refusal.error });
+    const logged = lines.filter(({ message }) => message.includes("iat claim"));
+    expect(logged).toMatchObject([{ level: "warn", fields: { user: "ann" } }]);
   });
 
   test("it ends a request that follows a prefix with the revoked document", async () => {
