@@ -2,8 +2,9 @@
 import Database from "better-sqlite3";
 import type { ClusterId, PeerId } from "@yarrow/protocol";
 import { toHex } from "@yarrow/protocol";
-import { Inspector } from "@yarrow/replica";
+import { Inspector, RESERVED_PREFIX, endOfPrefix } from "@yarrow/replica";
 import { Connection } from "../store/connection.ts";
+import { COUNT_RANGE } from "../store/document-statements.ts";
 import { unsealId } from "../store/identity-table.ts";
 import { SqliteStore } from "../store/sqlite-store.ts";
 import { LAST_SEQUENCE, LOG_ROWS } from "../store/totals.ts";
@@ -13,6 +14,8 @@ export type DatabaseFacts = Pick<
   BackupManifest,
   "schema" | "peerId" | "clusterId" | "epoch" | "lastSequence" | "documents" | "logRows" | "root" | "unreadable"
 >;
+
+type DocumentCounts = BackupManifest["documents"];
 
 const UNREADABLE_NAMED_MAX = 100;
 
@@ -37,10 +40,29 @@ export function readFacts(database: Database.Database): DatabaseFacts {
     clusterId,
     epoch: database.prepare<[], string>("SELECT epoch FROM boot ORDER BY number DESC LIMIT 1").pluck().get(),
     lastSequence,
-    documents: { alive, deleted, pending, quarantined },
+    documents: recountDocuments(database, { alive, deleted, pending, quarantined }),
     logRows,
     ...(clusterId === undefined ? { root: undefined } : inspect(database, clusterId)),
   };
+}
+
+/**
+ * Counts documents as the status does. The stored totals, and the manifests of releases up to 0.11.0, include the
+ * internal documents that hold versions, authors and revocations. If damage prevents counting, the result is `stored`.
+ */
+export function recountDocuments(database: Database.Database, stored: DocumentCounts): DocumentCounts {
+  const count = (sql: string, ...range: string[]): [alive: number, deleted: number] =>
+    database
+      .prepare<string[], [number, number]>(sql)
+      .raw(true)
+      .get(...range)!;
+  try {
+    const [alive, deleted] = count("SELECT alive, deleted FROM totals");
+    const [reservedAlive, reservedDeleted] = count(COUNT_RANGE, RESERVED_PREFIX, endOfPrefix(RESERVED_PREFIX)!);
+    return { ...stored, alive: alive - reservedAlive, deleted: deleted - reservedDeleted };
+  } catch {
+    return stored;
+  }
 }
 
 /** Returns 0 if the database has no schema version. */

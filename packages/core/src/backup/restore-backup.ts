@@ -20,7 +20,7 @@ import { checkRows } from "./check-rows.ts";
 import { damagedBackup, readManifest } from "./manifest.ts";
 import type { BackupManifest } from "../api/backup.ts";
 import { checkParts } from "./parts.ts";
-import { openAtRest } from "./read-database.ts";
+import { openAtRest, recountDocuments } from "./read-database.ts";
 import type { Report } from "./progress.ts";
 import { assertEmpty, RestoreTarget } from "./restore-target.ts";
 import { assertSchema, openBackup } from "./verify-backup.ts";
@@ -69,7 +69,7 @@ export function restoreBackup(
     target.assertFreeSpace(manifest.database.bytes);
     const { made } = target;
     copyOut(file, descriptor, manifest, path.join(made, DATABASE_FILE), report);
-    verifyRows(job, path.join(made, DATABASE_FILE), report);
+    const documents = verifyRows(job, manifest, path.join(made, DATABASE_FILE), report);
     const renewed = renew(made, (store) => {
       verifyRoot(job, manifest, store);
       settle(store, job, manifest, report);
@@ -78,7 +78,7 @@ export function restoreBackup(
     });
     writeSignInKeys(target.made, manifest.signInKeys);
     target.take();
-    return { manifest, apart: job.clusterId === undefined, ...renewed };
+    return { manifest: { ...manifest, documents }, apart: job.clusterId === undefined, ...renewed };
   } catch (error) {
     throw explainFailure(error, folder);
   } finally {
@@ -101,12 +101,19 @@ function copyOut(file: string, from: number, { database }: BackupManifest, to: s
   }
 }
 
-function verifyRows({ file, acceptDamage }: RestoreBackup, made: string, report: Report): void {
+/** Returns the numbers of documents. */
+function verifyRows(
+  { file, acceptDamage }: RestoreBackup,
+  { documents }: BackupManifest,
+  made: string,
+  report: Report,
+): BackupManifest["documents"] {
   report.begin("rows");
   const database = openAtRest(made);
   try {
     const rows = checkRows(database, report);
     if (!acceptDamage) refuseDamage(file, rows);
+    return recountDocuments(database, documents);
   } finally {
     database.close();
   }

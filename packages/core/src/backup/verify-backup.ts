@@ -11,7 +11,7 @@ import { checkRows } from "./check-rows.ts";
 import { isSealed, readManifest } from "./manifest.ts";
 import type { BackupManifest } from "../api/backup.ts";
 import { checkParts } from "./parts.ts";
-import { openAtRest } from "./read-database.ts";
+import { openAtRest, recountDocuments } from "./read-database.ts";
 import type { Report } from "./progress.ts";
 
 export interface VerifyBackup {
@@ -33,7 +33,11 @@ export function verifyBackup({ file }: VerifyBackup, report: Report): BackupMani
     report.begin("rows");
     const database = openAtRest(file);
     try {
-      return { ...manifest, rows: checkRows(database, report) };
+      return {
+        ...manifest,
+        rows: checkRows(database, report),
+        documents: recountDocuments(database, manifest.documents),
+      };
     } finally {
       database.close();
     }

@@ -28,6 +28,10 @@ export const DOCUMENT_COLUMNS = `id, name, key, incarnation, fingerprint, last_s
 const SELECT_FENCED = `SELECT ${DOCUMENT_COLUMNS}, fence.ids, fence.checksum
   FROM document LEFT JOIN fence ON fence.document = document.id`;
 
+/** Counts the living and the deleted documents in a range of names. */
+export const COUNT_RANGE = `SELECT ifnull(sum(incarnation % 2 = 1), 0), ifnull(sum(incarnation > 0 AND incarnation % 2 = 0), 0)
+  FROM document WHERE name >= ? AND name < ?`;
+
 /** The tables that have an index by document. The newest log rows are in none of them (see `log-index.ts`). */
 const OWNED_TABLES = ["fence", "checkpoint", "log_place", "ended", "snapshot", "pending"];
 
@@ -76,10 +80,7 @@ export class DocumentStatements {
   constructor(connection: Connection) {
     this.#connection = connection;
     this.readByName = connection.query(`${SELECT_FENCED} WHERE name = ?`);
-    this.countRange = connection.query(
-      `SELECT ifnull(sum(incarnation % 2 = 1), 0), ifnull(sum(incarnation > 0 AND incarnation % 2 = 0), 0)
-       FROM document WHERE name >= ? AND name < ?`,
-    );
+    this.countRange = connection.query(COUNT_RANGE);
     this.readByKey = connection.query(`${SELECT_FENCED} WHERE key = ?`);
     this.readById = connection.query(`SELECT ${DOCUMENT_COLUMNS} FROM document WHERE id = ?`);
     this.listByKey = connection.query(`${SELECT_FENCED} WHERE key > ? ORDER BY key LIMIT ?`);

@@ -1,9 +1,10 @@
 /** Backups of a peer that runs, and the peers that are made of them. */
-import { readdirSync } from "node:fs";
+import { appendFileSync, readdirSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import type { BackupProgress } from "../../src/api/backup.ts";
+import { encodeManifest } from "../../src/backup/manifest.ts";
 import { restoreBackup } from "../../src/backup/offline.ts";
 import { verifyBackup } from "../../src/backup/verify-backup.ts";
 import { quiet } from "./backup-folder.ts";
@@ -81,4 +82,22 @@ it("[BAK12] a backup ends with its signal and with its peer, and leaves nothing 
   await closed;
   await expect(peer.backup(join(target, "c"))).rejects.toMatchObject({ code: "YARROW_PEER_CLOSED" });
   expect(readdirSync(target)).toEqual([]);
+});
+
+it("a backup counts documents as the status does, also if its manifest includes internal ones", async () => {
+  const peer = await startPeer();
+  await peer.writeRecords(["kept", "gone"].map((name) => ({ name, value: { price: 1 } })));
+  await peer.saveVersion("kept", { label: "draft" });
+  await peer.revoke({ user: "ann" });
+  await peer.delete("gone");
+  const counts = { alive: 1, deleted: 1 };
+  expect(peer.status().documents).toMatchObject(counts);
+  const file = join(temporaryFolder(), "a.backup");
+  const manifest = await peer.backup(file);
+  expect(manifest.documents).toMatchObject(counts);
+
+  truncateSync(file, manifest.database.bytes);
+  appendFileSync(file, encodeManifest({ ...manifest, documents: { ...manifest.documents, alive: 4 } }));
+  expect(verifyBackup({ kind: "verify", file }, quiet()).documents).toMatchObject(counts);
+  expect((await restoreBackup(file, temporaryFolder())).manifest.documents).toMatchObject(counts);
 });
