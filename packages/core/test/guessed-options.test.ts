@@ -154,3 +154,12 @@ it("[AGT13] a program may pass an object of its own as the options of a read or 
   expect(warned()).toContain('peer.read ignores a "version" that is not a string');
   await expect(peer.read("a", { ...TEXT, version: "2" })).rejects.toMatchObject({ code: "YARROW_VERSION_NOT_FOUND" });
 });
+
+it.each([{}, { spaces: { one: {} } }])("a peer with %j names an unknown event, and lists its own", async (options) => {
+  const peer = await startPeer({ cluster: "test", ...options });
+  for (const event of ["change", "toString"]) {
+    const message = expect.stringContaining(`peer.on has no event "${event}"`);
+    const error = expect.objectContaining({ ...INVALID, message, hint: expect.stringContaining("session-opened") });
+    expect(() => peer.on(event, () => {})).toThrow(error);
+  }
+});

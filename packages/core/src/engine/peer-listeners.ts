@@ -2,6 +2,7 @@
  * The event emitter for an embedding program's listeners. A listener that throws or rejects is reported, and affects
  * neither the peer nor other listeners.
  */
+import { YarrowError } from "@yarrow/protocol";
 import type { PeerEvents } from "../api/peer.ts";
 import { hookErrorLine } from "../base/hook-errors.ts";
 import { withError } from "../base/log.ts";
@@ -27,8 +28,14 @@ export class PeerListeners {
     this.#log = log;
   }
 
-  /** Returns a function that removes the listener. */
+  /** Returns a function that removes the listener. Errors: YARROW_CONFIG_INVALID. */
   add<K extends keyof PeerEvents>(event: K, listener: Listener<K>): () => void {
+    if (!Object.hasOwn(this.#listeners, event)) {
+      const events = Object.keys(this.#listeners).join(", ");
+      throw new YarrowError("YARROW_CONFIG_INVALID", `peer.on has no event ${JSON.stringify(event)}`, {
+        hint: `Its events are ${events}. To follow changes of documents, use peer.changes or peer.consume.`,
+      });
+    }
     const listeners: Set<Listener<K>> = this.#listeners[event];
     listeners.add(listener);
     return () => listeners.delete(listener);
