@@ -59,7 +59,7 @@ export function defineInvite(command: Command, end: (code: ExitCode) => void): v
 }
 
 const lesson: readonly Block[] = [
-  "The first invitation creates the owner's key and prints its path. Only this key can admit or expel peers, so back it up and keep it secret. Peers do not need it to run or to accept an invitation.",
+  "The first invitation creates the owner's key and prints its path. Only this key can admit peers, expel them, or promote one that was invited as a follower, so keep a secret copy on another machine. Peers do not need it to run or to accept an invitation.",
   "Treat the invitation as a password: the first peer that uses it before it expires is admitted. With --json: {invitation, role, until, ownerKey}.",
   examples(
     ["yarrow invite --data ./a", "yarrow-…"],
@@ -130,7 +130,8 @@ async function own(
   if (isNew)
     note(
       `created the cluster owner's key: ${file}`,
-      "Only this key can admit or expel peers. Back it up and keep it secret.",
+      "Only this key can admit peers, expel them, or promote one that was invited as a follower.",
+      "Keep it secret, and keep a copy on another machine.",
     );
   const away = status.links
     .filter(({ state }) => state !== "open")
