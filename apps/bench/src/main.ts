@@ -12,6 +12,7 @@ import { ROWS } from "./compare/rows.ts";
 import { type ConflictsOptions, runConflicts } from "./conflicts.ts";
 import { type DepartureOptions, runDeparture } from "./departure.ts";
 import { failoverResult, runFailover } from "./failover.ts";
+import { type FeaturesOptions, SETUPS, runFeatures } from "./features/features.ts";
 import { runLag } from "./lag.ts";
 import { type FilesOptions, runFiles } from "./files.ts";
 import { type RepairOptions, runRepair } from "./repair.ts";
@@ -514,6 +515,18 @@ program
   .option("--conflicts <n>", "records with a conflict", count, 10_000)
   .action(async (chosen: Omit<ConflictsOptions, "progress">) => {
     await conclude("conflicts", (progress) => runConflicts({ ...chosen, progress }));
+  });
+
+program
+  .command("features")
+  .description("edit pages with tokens, queries, the store hook and an archive, each alone and all together")
+  .option("--only <list>", `run only some of: ${Object.keys(SETUPS).join(", ")}`, words)
+  .option("--peers <list>", "sizes of the clusters", counts, [1, 3])
+  .option("--typists <n>", "typists on one peer; a cluster of three gets a third of them", count, 225)
+  .option("--warm-up <n>", "seconds of typing before each measurement", count, 12)
+  .option("--seconds <n>", "measured time of each setup", count, 30)
+  .action(async (chosen: Omit<FeaturesOptions, "progress">) => {
+    await conclude("features", (progress) => runFeatures({ ...chosen, progress }));
   });
 
 program
