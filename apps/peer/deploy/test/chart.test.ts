@@ -113,6 +113,13 @@ describe("the chart agrees with the peer", () => {
     for (const name of reserved) expect(message).toContain(`spaces.${name}: `);
   });
 
+  test("a space can have the name of any route that the peer does not reserve", async () => {
+    const names = firstSegments(Object.keys(ROUTES)).filter((name) => !spaceNameProblem(name));
+    expect(names).toEqual(expect.arrayContaining(["flush", "reset"]));
+    const { one } = await render({ spaces: Object.fromEntries(names.map((name) => [name, {}])) });
+    for (const name of names) expect(one("Service", `yarrow-space-${name}`), name).toBeDefined();
+  });
+
   test("every HTTP route that names a document is routed to its space's group", async () => {
     const named = firstSegments(Object.keys(ROUTES).filter((route) => route.endsWith("{name}")));
     // /backup/{name} names a backup.

@@ -199,7 +199,7 @@
 {{- end }}
 {{- end }}
 
-{{/* Earlier releases allow spaces named conflicts, files, stream and uploads. */}}
+{{/* This list never grows, because an existing space may have the name of a new route. */}}
 {{- define "yarrow.reservedNames" -}}
-{{ without (include "yarrow.documentRoutes" . | splitList " ") "conflicts" "files" "stream" "uploads" | join " " }} alive backup bridge changes compact console console-url healthz links members metrics query readyz role search status stop verify wait writers
+alive authors backup bridge changes compact console console-url copy documents erase healthz history import links members metrics past quarantine query readyz rename revert role search status stop verify versions wait writers
 {{- end }}
