@@ -10,7 +10,8 @@
  * y-protocols reacts the same way but with a `removed` event. For a client on another peer, the removal is sent to that
  * peer, which then prompts its client.
  *
- * 1. A reconnecting client is prompted immediately if other clients may know its clock.
+ * 1. A reconnecting client is prompted immediately if other clients may know its clock, or if its previous session still
+ *    owns its state. The answer makes the new session the owner, so the end of the old one removes nothing.
  * 2. The document's other clients are prompted next, in batches, at most one batch per second.
  *
  * The same prompt keeps the user of a hidden tab visible. The tab still answers messages, but its timer for renewals runs
@@ -94,7 +95,9 @@ export class AwarenessRefresh {
     const known = presence.known(session.name, clientId);
     // If the client is already connected, this may be an echo from a tab that has no awareness state of its own.
     if (known !== undefined && !isHere(known)) this.returned(session.name, now);
-    if (known === undefined ? !session.returns : !isOverlooked(clock, known)) return;
+    const needsPrompt =
+      known === undefined ? session.returns : isOverlooked(clock, known) || this.#replacesOwner(session, own, known);
+    if (!needsPrompt) return;
     const knownClock = known?.clock ?? 0;
     this.#advanceClock(session, clientId, Math.max(clock, knownClock), clock >= knownClock ? own.state : undefined);
     this.#waiting.get(session.name)?.delete(clientId);
@@ -126,6 +129,12 @@ export class AwarenessRefresh {
 
   nextDeadline(): number {
     return this.#waiting.size === 0 ? Infinity : this.#calledLately.nextDeadline();
+  }
+
+  /** Whether a client has reconnected before its old connection has ended. Echoes and other users do not count. */
+  #replacesOwner(session: Session, { clientId, clock }: DecodedState, known: KnownClient): boolean {
+    if (clock !== known.clock || session.ownClient !== clientId || typeof known.owner !== "number") return false;
+    return isHere(known) && this.#parts.sessions.get(known.owner)?.rights.principal === session.rights.principal;
   }
 
   #add(name: string, clientId: number, clock: number): void {

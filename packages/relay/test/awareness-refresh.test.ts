@@ -7,6 +7,39 @@ import { ADA, BOB, CAROL, HERE, MOVED, OTHER_PEER, announced, deskWithAda, there
 /** The state vector of somebody who has something of the document. */
 const SOMETHING = Y.encodeStateVector(new Map([[99, 3]]));
 
+describe("a state whose old connection has not ended", () => {
+  /** Session 1 is Ada's old one, 2 is watching, and 3 is new. */
+  function deskWithNewSession(oldUser, newUser) {
+    const desk = new Desk();
+    desk.join(1, "note", undefined, { principal: oldUser, access: "write" });
+    desk.join(2);
+    desk.frame(1, awareness([ADA, 5, HERE]));
+    desk.join(3, "note", undefined, { principal: newUser, access: "write" });
+    return desk;
+  }
+
+  it.each(["ada", ""])("[REL52] moves to the new session of its user (%j)", (user) => {
+    const desk = deskWithNewSession(user, user);
+    const prompts = desk.frame(3, awareness([ADA, 5, HERE])).presence(3);
+    expect(prompts).toEqual([[ADA, 6, HERE]]);
+    desk.frame(3, awareness(...prompts));
+    desk.close(1, true);
+    expect(desk.pass(5_000).presence(2)).toEqual([]);
+    expect(desk.close(3).presence(2)).toEqual([[ADA, 6, "null"]]);
+  });
+
+  it.each([
+    { sender: "another user", user: "bob", before: [] },
+    { sender: "a tab that echoes it", user: "ada", before: [step2(Y.encodeStateAsUpdate(new Y.Doc()))] },
+  ])("[REL52] does not move to $sender", ({ user, before }) => {
+    const desk = deskWithNewSession("ada", user);
+    for (const frame of before) desk.frame(3, frame);
+    expect(desk.frame(3, awareness([ADA, 5, HERE])).presence(3)).toEqual([]);
+    desk.close(3);
+    expect(thereAre(desk)).toEqual([[ADA, 5, HERE]]);
+  });
+});
+
 describe("a tab that reconnects", () => {
   it("with the clock of a removed state is sent its next clock, and other sessions are not", () => {
     const desk = deskWithAda();
