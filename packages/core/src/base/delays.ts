@@ -29,6 +29,8 @@ export interface Delays {
   readonly diskStallMs: number;
   readonly earlyRequestMs: number;
   readonly lateRequestMs: number;
+  /** How long a change of the list of spaces waits for slow ones. They then finish in the background. */
+  readonly slowSpaceMs: number;
   readonly transferStallMs: number;
 }
 
@@ -42,6 +44,7 @@ export const DEFAULT_DELAYS: Delays = {
   diskStallMs: DISK_STALL_MS,
   earlyRequestMs: EARLY_REQUEST_MS,
   lateRequestMs: LATE_REQUEST_MS,
+  slowSpaceMs: 10_000,
   transferStallMs: TRANSFER_STALL_MS,
 };
 

@@ -62,6 +62,7 @@ export interface HostParts extends FrontendParts {
     readonly key: unknown;
     readonly catchUp: boolean;
     readonly ephemeral: object | undefined;
+    readonly databaseTransfer: boolean;
     readonly delays: Delays;
     readonly config: Partial<ReplicaConfig>;
     readonly durability: "full" | "normal";
@@ -122,7 +123,7 @@ export class Host {
     this.peer = createHostPeer(this, parts.plan);
     this.frontend = new ProcessFrontend(parts, this.#createBackend(), this.peer);
     const create = (name: string, plan: SpacePlan): Space => this.#createSpace(name, plan);
-    this.#spaces = new SpaceSet({ directory, create, listed: () => this.#listed() });
+    this.#spaces = new SpaceSet({ directory, delays: options.delays, create, listed: () => this.#listed() });
   }
 
   get url(): string | undefined {
@@ -157,6 +158,9 @@ export class Host {
     await this.frontend.openToOperators();
     if (!this.directory.isClosed) this.frontend.openToClients();
     await started.finally(() => this.#early.end());
+    // A copy can take minutes, and the program's calls would fail in a space that is still receiving one.
+    const { ephemeral, databaseTransfer } = this.#parts.options;
+    if (ephemeral && databaseTransfer) await this.#spaces.waitForSlow();
     this.#isStarting = false;
   }
 

@@ -1,19 +1,19 @@
 /** Applies a list of spaces: starts the new ones, stops the removed ones, and updates or restarts the changed ones. */
 import { atMost } from "../base/at-most.ts";
 import { nextTurn } from "../base/background.ts";
+import type { Delays } from "../base/delays.ts";
 import type { Directory } from "./directory.ts";
 import type { Space, SpacePlan } from "./space.ts";
 
 /** A space that takes longer to start, such as one that is being restored, lets the next one begin. */
 const START_ALONE_MS = 250;
-/** How long a change of the list waits for slow spaces. They then finish in the background. */
-const SLOW_MS = 10_000;
 
 /** In order of name. */
 export type Plans = ReadonlyMap<string, SpacePlan | "away">;
 
 export interface SpaceSetParts {
   readonly directory: Directory;
+  readonly delays: Delays;
   readonly create: (name: string, plan: SpacePlan) => Space;
   /** Called in the same turn in which the directory has changed. */
   readonly listed: () => void;
@@ -25,6 +25,8 @@ export class SpaceSet {
   readonly #parts: SpaceSetParts;
   /** Spaces that are no longer listed and have not finished closing. */
   readonly #stopping = new Set<Promise<void>>();
+  /** The first attempts that have not ended. */
+  readonly #starting = new Set<Promise<void>>();
   #changing: Promise<void> = Promise.resolve();
 
   constructor(parts: SpaceSetParts) {
@@ -57,6 +59,11 @@ export class SpaceSet {
     return this.#changing;
   }
 
+  /** Resolves when the slow spaces, for which {@link apply} has stopped waiting, have started or failed too. */
+  async waitForSlow(): Promise<void> {
+    await Promise.all(this.#starting);
+  }
+
   /** Stops every space. */
   async close(): Promise<void> {
     for (const space of this.#parts.directory.hosted) this.#stop(space);
@@ -73,16 +80,18 @@ export class SpaceSet {
   }
 
   async #start(spaces: readonly Space[]): Promise<void> {
+    const { slowSpaceMs } = this.#parts.delays;
     // A space that restarts needs the lock that its predecessor holds.
-    await atMost(SLOW_MS, Promise.all(this.#stopping));
+    await atMost(slowSpaceMs, Promise.all(this.#stopping));
     const attempts: Promise<void>[] = [];
     for (const space of spaces) {
-      const attempt = space.start();
+      const attempt = space.start().finally(() => this.#starting.delete(attempt));
+      this.#starting.add(attempt);
       attempts.push(attempt);
       await atMost(START_ALONE_MS, attempt);
       // Opening a store is synchronous, and the running spaces must be served in between.
       await nextTurn();
     }
-    await atMost(SLOW_MS, Promise.all(attempts));
+    await atMost(slowSpaceMs, Promise.all(attempts));
   }
 }
