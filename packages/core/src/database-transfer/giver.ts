@@ -2,10 +2,9 @@
  * The side of a database transfer that has the documents.
  *
  * Invariants
- * 1. The reasons to decline are checked at the request, and again before the last message. A receiver uses nothing
- *    without that message.
- * 2. A process has the files of one copy at a time. A second request for the same set is declined, and those for other
- *    spaces wait.
+ * 1. The reasons to decline are checked at the request, when its turn comes, and before the last message. A receiver
+ *    uses nothing without that message.
+ * 2. A process has the files of one copy at a time. Further requests wait in the order of their arrival.
  * 3. The copy leaves the disk's reserve alone, and is the first file to go when the disk fills.
  * 4. When `stop` resolves, the files are gone and no snapshot is held.
  */
@@ -32,7 +31,7 @@ import { expendables } from "../store/expendable-files.ts";
 import type { Expendable } from "../store/expendable-files.ts";
 import { SCHEMA_NEWEST } from "../store/migrations.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
-import { TRANSFER_CHUNK_BYTES, TRANSFER_MS_MAX, TRANSFER_QUEUE_MS_MAX } from "./limits.ts";
+import { TRANSFER_CHUNK_BYTES, TRANSFER_MS_MAX, TRANSFER_QUEUE_MS_MAX, TRANSFER_REQUESTS_MAX } from "./limits.ts";
 import { TRANSFER_FILES, TRANSFER_VERSION } from "./messages.ts";
 import type { TransferMessage, TransferRequest } from "./messages.ts";
 import { stagingFolder } from "./staging.ts";
@@ -79,7 +78,8 @@ const copySlot = new Slots(1, 2 * TRANSFER_MS_MAX);
 export class TransferGiver {
   readonly #parts: GiverParts;
   readonly #staging: string;
-  #current: { readonly abort: Transfer["abort"]; readonly ended: Promise<void> } | undefined;
+  /** The running and waiting transfers, each with a promise of its end. */
+  readonly #transfers = new Map<Transfer, Promise<void>>();
   #mayHaveFiles = false;
 
   constructor(parts: GiverParts) {
@@ -89,7 +89,7 @@ export class TransferGiver {
 
   /** Returns why the request is declined, or undefined. The text is sent in an HTTP status line. */
   refusal(asked: Asked): string | undefined {
-    return this.#obstacle(asked) ?? (this.#current === undefined ? undefined : BUSY);
+    return this.#obstacle(asked) ?? (this.#transfers.size < TRANSFER_REQUESTS_MAX ? undefined : BUSY);
   }
 
   /** Call it in the same turn in which {@link refusal} has accepted the request. */
@@ -99,15 +99,16 @@ export class TransferGiver {
     webSocket.on("error", (error) => abort(error.message));
     webSocket.on("close", () => abort("the receiver closed the connection"));
     webSocket.on("message", () => abort("the receiver sent an unexpected message"));
-    const ended = this.#run({ ...asked, webSocket, signal: controller.signal, abort });
-    this.#current = { abort, ended: ended.finally(() => (this.#current = undefined)) };
+    const transfer: Transfer = { ...asked, webSocket, signal: controller.signal, abort };
+    const ended = this.#run(transfer).finally(() => this.#transfers.delete(transfer));
+    this.#transfers.set(transfer, ended);
   }
 
-  /** Aborts the current transfer, if there is one. Rejects if its files cannot be removed. */
+  /** Aborts the running and waiting transfers. Rejects if the files cannot be removed. */
   async stop(reason: string): Promise<void> {
-    this.#current?.abort(reason);
-    await this.#current?.ended;
-    if (this.#current === undefined) await this.#removeFiles();
+    for (const { abort } of this.#transfers.keys()) abort(reason);
+    await Promise.all(this.#transfers.values());
+    if (this.#transfers.size === 0) await this.#removeFiles();
   }
 
   #obstacle({ request, upgrade, verdict }: Asked): string | undefined {
@@ -128,6 +129,11 @@ export class TransferGiver {
     return store.syncs.peek(() => store.countQuarantined()) > 0 ? "it has damaged documents" : undefined;
   }
 
+  #throwIfObstructed(transfer: Transfer): void {
+    const obstacle = this.#obstacle(transfer);
+    if (obstacle !== undefined) throw new Error(obstacle);
+  }
+
   /** Never rejects. */
   async #run(transfer: Transfer): Promise<void> {
     const { webSocket, verdict, signal, abort } = transfer;
@@ -138,8 +144,7 @@ export class TransferGiver {
       const statements = credentials.statements.shown().map((bytes) => Buffer.from(bytes).toString("base64url"));
       await this.#send(transfer, { type: "offer", clusterId, statements });
       const bytes = await this.#inTurn(transfer);
-      const obstacle = this.#obstacle(transfer);
-      if (obstacle !== undefined) abort(obstacle);
+      this.#throwIfObstructed(transfer);
       await this.#send(transfer, { type: "end" });
       // The receiver may still be reading from a slow line, so the socket is not destroyed before it has had the time.
       close(webSocket, CLOSE_NORMAL, "", options.delays.transferStallMs);
@@ -165,6 +170,7 @@ export class TransferGiver {
     };
     const begin = (): Promise<number> => {
       endWait();
+      this.#throwIfObstructed(transfer);
       return this.#copyAndSend(transfer);
     };
     return copySlot.run(begin, transfer.signal).finally(endWait);

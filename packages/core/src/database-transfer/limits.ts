@@ -10,7 +10,9 @@ export const TRANSFER_SYNC_BYTES: number = 4 * 1024 * 1024;
 export const TRANSFER_SEARCH_MS = 10_000;
 /** The requests for each configured host name. Each starts with another of its addresses. */
 export const TRANSFER_TURNS_MAX = 4;
-/** How long a request waits for the transfers of the giver's other spaces. */
+/** The running and waiting requests that a giver has for one space. Further peers sync instead. */
+export const TRANSFER_REQUESTS_MAX = 64;
+/** How long a request waits for the giver's other transfers. */
 export const TRANSFER_QUEUE_MS_MAX = 60_000;
 /** How long one transfer may take, on either side. */
 export const TRANSFER_MS_MAX = 600_000;

@@ -126,17 +126,6 @@ describe("a full disk", () => {
 });
 
 describe("the giver", () => {
-  it("[DBT6] declines a second request, and keeps serving", LONG, async () => {
-    const giver = await startGiver();
-    const { reached, release } = holdAt("bytes yarrow.db");
-    const first = startReceiver([giver]);
-    await reached;
-    await put(giver, "shop/meanwhile");
-    await expectSyncedInstead(await startReceiver([giver]), giver, "it is busy");
-    release();
-    expect(outcomeOf(await first)).toBe("copy");
-  });
-
   it("[DBT4] aborts for an erasure, which leaves the text in none of its files", LONG, async () => {
     const giver = await startGiver({ query: true });
     await put(giver, "secret", { text: "hiddenword" });
