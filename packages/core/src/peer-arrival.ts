@@ -1,5 +1,6 @@
 /** When a replica that has just started is ready: what `Peer.ready` waits for, and the warning if a program does not. */
 import type { PeerStatus } from "./api/status.ts";
+import { performance } from "./base/performance.ts";
 import type { Awaited } from "./base/wait-until-ready.ts";
 import type { PeerContext } from "./peer-context.ts";
 
@@ -9,6 +10,7 @@ const ONLY_NEW_PEERS = "Its addresses lead only to new peers; if this is the fir
 
 export class Arrival {
   readonly #running: PeerContext;
+  readonly #startedAt = performance.now();
   #hasTraffic = false;
   #hasWarned = false;
 
@@ -18,7 +20,13 @@ export class Arrival {
 
   /** Whether consumers hold back the readiness check. One that starts later does not take the peer out of service. */
   get awaitsConsumers(): boolean {
-    return !this.#hasTraffic && this.#running.services.consumers.takingOver.length > 0;
+    return !this.#hasTraffic && !this.#isKeptFolderOverdue && this.#running.services.consumers.takingOver.length > 0;
+  }
+
+  /** A kept folder has one deadline for its sync and its consumers together. */
+  get #isKeptFolderOverdue(): boolean {
+    const { initialSync, config } = this.#running.parts.replica;
+    return initialSync.completedIn === "an earlier process" && performance.now() >= this.#startedAt + config.catchUpMs;
   }
 
   /** Call when the readiness check has passed. */

@@ -3,6 +3,7 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { freePort } from "../../../../scripts/test/free-port.ts";
+import { LONG } from "../../../../scripts/test/rounds.ts";
 import { FIRST_BUILD_MS } from "../../src/features/query/first-build.ts";
 import { PROJECTION_FILE } from "../../src/features/query/projection-schema.ts";
 import { schedulerOf } from "../delays.ts";
@@ -51,6 +52,49 @@ describe("a kept folder", () => {
     await lasting.pauseLinks(false);
     await instance.ready();
     expect(namesAt(instance)).toEqual(["shop/settings"]);
+  });
+
+  it("[EPH2] asks its consumer group what was delivered while it was away", LONG, async () => {
+    const delivered = [];
+    const consume = (peer) => peer.consume("mail", ({ name }) => void delivered.push(name));
+    const lasting = await start();
+    const other = await consume(lasting);
+    const first = await startReady([lasting]);
+    await consume(first);
+    await first.close();
+    await put(lasting, "orders/1");
+    await other.flush();
+    await lasting.pauseLinks(true);
+
+    const instance = await start([lasting], { ephemeral: PATIENT, data: first.data });
+    const consumer = await consume(instance);
+    // The consumer has now found its queue empty.
+    await consumer.flush();
+    await lasting.pauseLinks(false);
+    await instance.ready();
+    await other.stop();
+    await put(instance, "orders/2");
+    await consumer.flush();
+    expect(delivered).toEqual(["orders/1", "orders/2"]);
+  });
+
+  it("[EPH11] makes users wait no longer for its consumers than for its sync", async () => {
+    const { lasting, again } = await keepFolder({});
+    const instance = await start([lasting], { ...again, ...SOON_OVERDUE });
+    const release = schedulerOf(instance.peer).hold("consumers");
+    await instance.consume("mail", () => undefined);
+    await expect.poll(() => statusOf(instance, "/readyz")).toBe(200);
+    release();
+  });
+
+  it("[EPH2] delivers for a flush without waiting for its sync", LONG, async () => {
+    const { lasting, again } = await keepFolder({});
+    const job = await start([lasting], { ...again, ephemeral: BRIEF, limits: { catchUpMs: 3_600_000 } });
+    const delivered = [];
+    const consumer = await job.consume("mail", ({ name }) => void delivered.push(name));
+    await put(job, "orders/1");
+    await consumer.flush();
+    expect(delivered).toEqual(["orders/1"]);
   });
 
   it("[EPH10] does not wait in a space that its peer does not host", async () => {

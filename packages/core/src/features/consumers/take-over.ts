@@ -1,5 +1,5 @@
 /**
- * The take-over of a consumer on a new ephemeral peer. Only running members know what their group has delivered, and the
+ * The take-over of a consumer on an ephemeral peer. Only running members know what their group has delivered, and the
  * old instances stop as soon as this one is ready. It therefore first asks the group about every document. It delivers
  * nothing meanwhile, so a slow or failing receiver cannot delay a deploy.
  */
