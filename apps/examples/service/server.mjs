@@ -1,5 +1,6 @@
 /** An Express service whose instances get a new disk and address at every deploy. See docs/guides/deploy-a-service.md. */
 import { createServer } from "node:http";
+import { setTimeout as sleep } from "node:timers/promises";
 import { createPeer } from "@yarrow/core";
 import express from "express";
 
@@ -26,23 +27,21 @@ app.put("/records/*name", async (request, response) => {
   await peer.write(request.params.name.join("/"), request.body, { format: "json" });
   response.sendStatus(204);
 });
+const DEFAULTS = { signups: "closed" };
+app.get("/settings", async (request, response) => {
+  response.json({ ...DEFAULTS, ...(await peer.record("settings"))?.value });
+});
+app.patch("/settings", async (request, response) => {
+  await peer.write("settings", request.body, { format: "merge-patch", shared: true });
+  response.sendStatus(204);
+});
 app.use((error, request, response, next) => {
   if (error.code === "YARROW_PEER_CLOSED") response.set({ "retry-after": "1", connection: "close" }).sendStatus(503);
   else next(error);
 });
 const server = createServer(app);
-let isStopping = false;
-
-async function start() {
-  await peer.consume("mail", ({ name }) => console.log(`mail for ${name}`), { prefix: "orders/" });
-  console.error("waiting for the cluster's data");
-  await peer.ready();
-  if (!(await peer.record("settings"))) await peer.write("settings", { signups: "open" }, { format: "json" });
-  if (!isStopping) server.listen(PORT, HOST, () => console.log(`http://${HOST}:${server.address().port} ${peer.url}`));
-}
 
 async function stop() {
-  isStopping = true;
   server.close();
   try {
     await peer.close();
@@ -54,6 +53,8 @@ async function stop() {
 }
 // Some platforms send SIGINT, and some send a signal several times, even before the start has ended.
 process.on("SIGTERM", stop).on("SIGINT", stop);
-await start().catch((error) => {
-  if (error.code !== "YARROW_PEER_CLOSED") throw error;
-});
+
+console.error("waiting for the cluster's data");
+while (peer.status().state === "joining") await sleep(100);
+if (peer.status().state !== "closing")
+  server.listen(PORT, HOST, () => console.log(`http://${HOST}:${server.address().port} ${peer.url}`));

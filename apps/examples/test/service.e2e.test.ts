@@ -10,6 +10,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { startPeer, temporaryFolder, until } from "../../../packages/core/test/peers.ts";
 
 const SERVER = fileURLToPath(new URL("../service/server.mjs", import.meta.url));
+const WRITER = fileURLToPath(new URL("../service/writer.mjs", import.meta.url));
 const REQUESTS_MAX = 5_000;
 const CARTS = 60;
 const USERS = 3;
@@ -21,7 +22,7 @@ function createKey() {
   return key;
 }
 
-function launch(key, others, data) {
+function launch(key, others, data, program = SERVER) {
   const PEERS = others.map(({ peerUrl }) => peerUrl).join() || undefined;
   const env = {
     ...process.env,
@@ -33,19 +34,25 @@ function launch(key, others, data) {
     PEERS,
     STOP_MS: "120000",
   };
-  const child = spawn(process.execPath, [SERVER], { env, stdio: ["ignore", "pipe", "pipe"] });
+  const child = spawn(process.execPath, [program], { env, stdio: ["ignore", "pipe", "pipe"] });
   child.stderr.pipe(process.stderr);
   const exited = once(child, "close");
   onTestFinished(() => (child.kill("SIGKILL"), exited));
   return { child, exited };
 }
 
-async function startInstance(key, others, mails, data = temporaryFolder()) {
+async function startWriter(key) {
+  const { child } = launch(key, [], temporaryFolder(), WRITER);
+  const lines = [];
+  createInterface(child.stdout).on("line", (line) => lines.push(line));
+  await until(() => lines.length > 0);
+  return { peerUrl: lines[0], mails: () => lines.slice(1) };
+}
+
+async function startInstance(key, others, data = temporaryFolder()) {
   const { child, exited } = launch(key, others, data);
   const ready = Promise.withResolvers();
-  createInterface(child.stdout).on("line", (line) =>
-    line.startsWith("http") ? ready.resolve(line) : mails.push(line),
-  );
+  createInterface(child.stdout).once("line", ready.resolve);
   void exited.then(() => ready.reject(new Error("the instance ended before it was ready")));
   const [url, peerUrl] = (await ready.promise).split(" ");
   const signal = (name) => child.kill(name);
@@ -68,13 +75,20 @@ async function get({ url }, name) {
   return response.ok ? response.json() : response.status;
 }
 
-it("[EPH1, EPH4] a fleet without a lasting peer is replaced under load, and loses, resets and repeats nothing", async () => {
-  const key = createKey();
-  const mails = [];
-  let serving = [await startInstance(key, [], mails)];
-  await put(serving[0], "settings", { signups: "closed" });
+const settingsAt = async ({ url }) => (await fetch(`${url}/settings`)).json();
+
+async function changeSettings({ url }, fields) {
+  const request = { method: "PATCH", headers: { "content-type": "application/json" }, body: JSON.stringify(fields) };
+  expect((await fetch(`${url}/settings`, request)).status).toBe(204);
+}
+
+/** Replaces a fleet twice, checks that nothing is lost or reset, and returns its last instance. */
+async function replaceUnderLoad(key, writer) {
+  let serving = [await startInstance(key, writer ? [writer] : [])];
+  expect(await settingsAt(serving[0])).toEqual({ signups: "closed" });
+  expect(await get(serving[0], "settings")).toBe(404);
+  await changeSettings(serving[0], { signups: "open" });
   for (let order = 0; order < 20; order++) await put(serving[0], `orders/${order}`, { order });
-  await until(() => mails.length === 20);
 
   const acknowledged = [];
   const statuses = new Set();
@@ -92,9 +106,9 @@ it("[EPH1, EPH4] a fleet without a lasting peer is replaced under load, and lose
   for (const size of [2, 1]) {
     const old = serving;
     const goal = sent + CARTS;
-    const starting = Array.from({ length: size }, () => startInstance(key, old, mails));
+    const starting = Array.from({ length: size }, () => startInstance(key, writer ? [writer] : old));
     const [added] = await Promise.all([Promise.all(starting), load(() => sent >= goal)]);
-    for (const instance of added) expect(await get(instance, "settings")).toEqual({ signups: "closed" });
+    for (const instance of added) expect(await settingsAt(instance)).toEqual({ signups: "open" });
     serving = [...old, ...added];
     let hasStopped = false;
     const users = Array.from({ length: USERS }, () => load(() => hasStopped));
@@ -109,9 +123,41 @@ it("[EPH1, EPH4] a fleet without a lasting peer is replaced under load, and lose
   const [last] = serving;
   for (const count of acknowledged) expect(await get(last, `carts/${count}`)).toEqual({ count });
   expect([204, 503, "refused"]).toEqual(expect.arrayContaining([...statuses]));
+  return last;
+}
+
+it("[EPH1, EPH4] a fleet without a lasting peer is replaced under load, and loses and resets nothing", async () => {
+  const last = await replaceUnderLoad(createKey());
+  await changeSettings(last, { signups: null });
+  expect(await settingsAt(last)).toEqual({ signups: "closed" });
+});
+
+it("[EPH1, EPH4] a fleet with a lasting writer is replaced under load, and loses, resets and repeats nothing", async () => {
+  const key = createKey();
+  const writer = await startWriter(key);
+  const last = await replaceUnderLoad(key, writer);
   await put(last, "orders/last", { order: 20 });
-  await until(() => mails.includes("mail for orders/last"));
-  expect(mails).toHaveLength(21);
+  await until(() => writer.mails().includes("mail for orders/last") && writer.mails().length >= 21);
+  expect(writer.mails()).toHaveLength(21);
+});
+
+it("[EPH11] an instance that restarts while its writer is away listens, and resets no setting", async () => {
+  const key = createKey();
+  const data = temporaryFolder();
+  const lasting = await startPeer({ cluster: "shop", key });
+  const others = [{ peerUrl: lasting.url }];
+  const crashed = await startInstance(key, others, data);
+  crashed.signal("SIGKILL");
+  await crashed.exited;
+  await lasting.pauseLinks(true);
+  await lasting.writeRecords([{ name: "settings", value: { signups: "open" } }]);
+
+  const instance = await startInstance(key, others, data);
+  await changeSettings(instance, { banner: "Sale" });
+  expect(await settingsAt(instance)).toEqual({ signups: "closed", banner: "Sale" });
+  await lasting.pauseLinks(false);
+  expect(await instance.stop()).toBe(0);
+  expect((await lasting.record("settings")).value).toEqual({ signups: "open", banner: "Sale" });
 });
 
 it.each(["SIGINT", "SIGTERM"])(
@@ -119,7 +165,7 @@ it.each(["SIGINT", "SIGTERM"])(
   async (first) => {
     const key = createKey();
     const lasting = await startPeer({ cluster: "shop", key });
-    const instance = await startInstance(key, [{ peerUrl: lasting.url }], []);
+    const instance = await startInstance(key, [{ peerUrl: lasting.url }]);
     await lasting.pauseLinks(true);
     await put(instance, "carts/1", { count: 1 });
     instance.signal(first);
@@ -135,7 +181,7 @@ it("[EPH14] an instance that restarts on its folder hands over after a signal th
   const [key, data] = [createKey(), temporaryFolder()];
   const lasting = await startPeer({ cluster: "shop", key });
   const others = [{ peerUrl: lasting.url }];
-  const crashed = await startInstance(key, others, [], data);
+  const crashed = await startInstance(key, others, data);
   await lasting.pauseLinks(true);
   expect(await put(crashed, "carts/1", { count: 1 })).toBe(204);
   crashed.signal("SIGKILL");

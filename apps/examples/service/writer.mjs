@@ -1,0 +1,11 @@
+/** The lasting writer of the service in server.mjs. It has a persistent disk and a fixed address. */
+import { createPeer } from "@yarrow/core";
+
+const { DATA = "./writer-data", HOST = "127.0.0.1", PEER_PORT = 4321, PEER_KEY } = process.env;
+
+const peer = await createPeer({ data: DATA, cluster: "shop", key: PEER_KEY, listen: `${HOST}:${PEER_PORT}` });
+await peer.consume("mail", ({ name }) => console.log(`mail for ${name}`), { prefix: "orders/" });
+
+const stop = () => void peer.close();
+process.on("SIGTERM", stop).on("SIGINT", stop);
+console.log(peer.url);
