@@ -202,8 +202,9 @@ export const COMMON_LIMITS: Readonly<Record<string, readonly (readonly [what: st
     ["Hand-over of an ephemeral peer", "{HAND_OVER_TIMEOUT_MS} by default"],
     [
       "Database transfer",
-      "{TRANSFER_SEARCH_MS} to find a writer, {TRANSFER_QUEUE_MS_MAX} behind its other spaces, {TRANSFER_STALL_MS} without progress, and {TRANSFER_MS_MAX} in all",
+      "{TRANSFER_SEARCH_MS} to find a writer, {TRANSFER_QUEUE_MS_MAX} behind its other transfers, {TRANSFER_STALL_MS} without progress, and {TRANSFER_MS_MAX} in all",
     ],
+    ["Running and waiting database transfers of a writer", "{TRANSFER_REQUESTS_MAX} per space"],
     ["Wait of a new ephemeral peer for a consumer group", "{CONSUMER_TAKE_OVER_MS}"],
     ["Wait of an ephemeral peer for its index for queries", "{first-build.ts:FIRST_BUILD_MS}"],
     ["Documents that `yarrow bridge` keeps open", "{BRIDGE_DOCUMENTS_MAX}"],

@@ -293,7 +293,7 @@ export interface Peer<Doc = Y.Doc, Listen = any>
   on<K extends keyof PeerEvents>(event: K, listener: (value: PeerEvents[K]) => void): () => void;
   /**
    * Resolves when every hosted space has completed its initial sync, and `catchUp` if that is set. Await it before startup
-   * code reads documents or creates defaults. An `ephemeral` peer also waits for a sync in each process, for the index that
+   * code reads or seeds documents. An `ephemeral` peer also waits for a sync in each process, for the index that
    * `indexes` or `query` asks for, and until the running consumers have asked their groups. A peer without `peers` needs no
    * sync. There is no timeout unless you give one.
    * Errors: YARROW_TIMEOUT, which says what the peer is waiting for, and YARROW_PEER_CLOSED.
