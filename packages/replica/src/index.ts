@@ -113,7 +113,7 @@ export { authoredSections } from "./history/own-edit.ts";
 export type { Sender } from "./history/own-edit.ts";
 export { loadDoc } from "./document/values/load-doc.ts";
 export { Contribution } from "./document/lattice/contribution.ts";
-export { appliesTo, contributionOf } from "./document/lattice/absorb.ts";
+export { absorbedByEmpty, appliesTo, contributionOf } from "./document/lattice/absorb.ts";
 export { encodeDeleteSet } from "./document/encoding/delete-set.ts";
 export { Ranges } from "./document/encoding/ranges.ts";
 export { compareNames, endOfPrefix } from "./document/names/name-order.ts";

@@ -283,7 +283,7 @@ export class Replica {
 
   /** Whether a document already contains an update. False if the update is invalid or the document is quarantined. */
   holds(name: string, update: Uint8Array, now: number): boolean {
-    const { catalog, isolation } = this.#parts;
+    const { catalog } = this.#parts;
     let contribution: Contribution;
     try {
       // Outside the guard, because an invalid update from a client must not quarantine the document.
@@ -292,6 +292,12 @@ export class Replica {
       if (error instanceof YarrowError) return false;
       throw error;
     }
+    return this.covers(name, contribution, now);
+  }
+
+  /** Like {@link holds}, for an update that has been scanned. */
+  covers(name: string, contribution: Contribution, now: number): boolean {
+    const { catalog, isolation } = this.#parts;
     let holds = false;
     isolation.guard(name, now, () => (holds = catalog.entry(name, now).lattice.covers(contribution)));
     return holds;

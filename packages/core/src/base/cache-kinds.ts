@@ -92,6 +92,21 @@ export const CACHE_KINDS = {
     entriesMax: 1_024,
     isSingle: true,
   },
+  "stored-states": {
+    holds: "The digest and the ranges of ids of the bytes that the store hook got last, at about 24 bytes each",
+    onMiss: "The row is validated and scanned again",
+    unit: "ranges",
+    sizeMax: 500_000,
+    entriesMax: 10_000,
+  },
+  "stored-markdown": {
+    holds: "The blocks of the Markdown that the store hook read last",
+    onMiss: "Unchanged blocks are converted again",
+    unit: "characters",
+    sizeMax: 16 * MIB,
+    entriesMax: 4_096,
+    isSingle: true,
+  },
   "written-leaves": {
     holds: "The leaves of the set tree that were written last",
     onMiss: "A commit reads the leaf from the database",

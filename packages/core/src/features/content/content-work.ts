@@ -14,6 +14,8 @@ export interface ContentRead {
   readonly update: Uint8Array | undefined;
   /** `update` is the state at a base, in which a root that was created later reads as empty. */
   readonly isBase?: boolean | undefined;
+  /** `update` is of a document that is being edited, and will soon be read again with few changes. */
+  readonly isRepeated?: boolean | undefined;
 }
 
 export interface ContentEdit extends RootEdit {
