@@ -100,6 +100,10 @@ const CASES = {
   YarrowFollowerAhead: [["yarrow_follower_ahead_total", "0x45", "0x20 1x25"]],
   YarrowBackupOld: [["yarrow_backup_age_seconds", "86400+60x45", "93600+60x45"]],
   YarrowArchiveBehind: [["yarrow_archive_behind_seconds", "7x45", "0+60x45"]],
+  YarrowStoreBehind: [
+    ["yarrow_unstored_documents", "3x45", "3x45"],
+    ["yarrow_unstored_age_seconds", "1x45", "0+60x45"],
+  ],
   YarrowWebhookBehind: [["yarrow_webhook_behind_seconds", "1x45", "0+60x45"]],
   YarrowOverloaded: [
     ['yarrow_loop_delay_seconds{quantile="0.99"}', "0.01x45", "0.5x45"],

@@ -255,6 +255,12 @@ export const METRICS = {
   yarrow_webhook_waiting_documents: { kind: "gauge", help: "Documents in the webhook's queue" },
   yarrow_webhook_delivered_total: { kind: "counter", help: "Webhook events that this peer has delivered" },
   yarrow_webhook_failures_total: { kind: "counter", help: "Webhook requests that failed" },
+  yarrow_unstored_age_seconds: {
+    kind: "gauge",
+    help: "Age of the oldest change in the store hook's queue",
+    worry: "above 60, except during the first scan: edits do not reach [your database](../guides/own-database.md)",
+  },
+  yarrow_unstored_documents: { kind: "gauge", help: "Documents in the store hook's queue" },
   yarrow_backup_bytes: { kind: "gauge", help: "Size of the last backup; absent if there is none" },
 
   yarrow_links: {

@@ -38,6 +38,7 @@ export function readStatus(to: Instruments, status: PeerStatus): void {
   readBackups(to, status.backup);
   readArchive(to, status.archive);
   readWebhook(to, status.consumers);
+  readUnstored(to, status.consumers);
   to.set("yarrow_projection_ready", status.query.state === "ready");
   if (status.query.lagMs !== undefined) to.set("yarrow_projection_lag_seconds", status.query.lagMs / 1_000);
   const links = linksToOthers(status.links);
@@ -99,6 +100,17 @@ function readWebhook(to: Instruments, consumers: PeerStatus["consumers"]): void 
   to.set("yarrow_webhook_waiting_documents", webhook.waiting);
   to.set("yarrow_webhook_delivered_total", webhook.delivered);
   to.set("yarrow_webhook_failures_total", webhook.failures);
+}
+
+function readUnstored(to: Instruments, consumers: PeerStatus["consumers"]): void {
+  const store = consumers.find(({ group }) => group === "@store");
+  if (store === undefined) {
+    // A writer that becomes a follower leaves the group.
+    to.omit("yarrow_unstored_age_seconds");
+    return to.omit("yarrow_unstored_documents");
+  }
+  to.set("yarrow_unstored_age_seconds", store.behindMs / 1_000);
+  to.set("yarrow_unstored_documents", store.waiting);
 }
 
 function readArchive(to: Instruments, archive: PeerStatus["archive"]): void {

@@ -268,6 +268,16 @@ groups:
           remedy: >-
             Check the receiver. `yarrow status` shows the last failure, and the peer retries by itself.
 
+      - alert: YarrowStoreBehind
+        expr: yarrow_unstored_documents > 0 and yarrow_unstored_age_seconds > 60
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value }} documents on {{ $labels.instance }} wait for the store hook, some for over a minute"
+          remedy: >-
+            Check your database. `yarrow status` names the last document that failed, and the peer retries by itself. The
+            first scan of many existing documents also raises this alert until it ends.
+
       - alert: YarrowOverloaded
         expr: yarrow_loop_delay_seconds{quantile="0.99"} > 0.2
         for: 10m

@@ -9,15 +9,16 @@
  *    found by their documents' last sequence, so the history window never has to be extended.
  * 4. Damage is no change, and the receiver may have the last good copy. A wholly lost document gets no event, and a
  *    partly lost one gets its next with an edit, or when it leaves the quarantine.
+ * 5. The log is read during a scan too, and the scan's documents do not take its space in the queue.
  */
 import type { DocumentKey } from "@yarrow/protocol";
 import { isReservedName } from "@yarrow/replica";
 import type { ArrivalSequence, DocumentRow, Store } from "@yarrow/replica";
 import type { ServedNames } from "../../scopes/served-names.ts";
 import type { Judgement } from "./reservations.ts";
-import { CONSUMER_PAGE_ROWS, CONSUMER_QUEUE_MAX } from "./consumer-limits.ts";
+import { CONSUMER_FAILING_MAX, CONSUMER_PAGE_ROWS, CONSUMER_QUEUE_MAX } from "./consumer-limits.ts";
 import { BEFORE_ALL, readCursor, readDeliveries, writeCursor } from "./cursor-file.ts";
-import type { Cursor } from "./cursor-file.ts";
+import type { Cursor, Scan } from "./cursor-file.ts";
 import type { Editors } from "./editors.ts";
 import { eventIdOf } from "./event.ts";
 import { Receipts, UNKNOWN_MS } from "./receipts.ts";
@@ -40,6 +41,8 @@ export interface BacklogOptions {
 export interface Queued {
   readonly name: string;
   readonly key: DocumentKey;
+  /** False for a document from a scan or from the saved queue, until it changes again. */
+  isLive: boolean;
   /** When the oldest undelivered change arrived, in ms since 1970. */
   sinceMs: number;
   /** The start of the current debounce period, and its latest change. */
@@ -85,6 +88,10 @@ export class Backlog {
   /** The quarantined documents that have lost a delivered state, and the size of the quarantine when last seen. */
   readonly #undone = new Set<string>();
   #quarantined = 0;
+  /** The documents that flushes have queued before the scan reached them. It skips these. */
+  readonly #aheadOfScan = new Set<DocumentKey>();
+  /** Finds the changes that were pruned during the cursor's scan. It is not saved, so the cursor waits for its end. */
+  #gapScan: Scan | null = null;
 
   constructor(options: BacklogOptions, now: number) {
     const { store, file, scope } = options;
@@ -105,16 +112,38 @@ export class Backlog {
     this.#cursor = cursor.scope === scope ? cursor : { ...cursor, scope, baseline: cursor.read, isInherited: false };
     for (const [index, name] of queued.entries()) {
       const row = store.readDocument(name);
-      if (row !== undefined) this.#add(row, row.lastArrivalMs, now, since?.[index] ?? BEFORE_ALL);
+      if (row !== undefined) this.#addEarlier(row, now, since?.[index] ?? BEFORE_ALL);
     }
     this.#repeatUndone(deliveries, now);
   }
 
   /** Whether there are changes to read, and space for them in the queue. */
   get canRead(): boolean {
-    const { read, scan } = this.#cursor;
-    const hasChanges = scan !== null || read < this.#options.store.lastSequence() || this.#mayHaveReleased;
-    return this.queue.size < CONSUMER_QUEUE_MAX && hasChanges;
+    return this.#canReadLog || this.#canScan || this.#mayHaveReleased;
+  }
+
+  /** Whether further documents may wait on disk, because a scan has not ended or the queue is full. */
+  get hasMore(): boolean {
+    return this.#cursor.scan !== null || !this.#hasSpace("log");
+  }
+
+  get #canReadLog(): boolean {
+    return this.#cursor.read < this.#options.store.lastSequence() && this.#hasSpace("log");
+  }
+
+  get #canScan(): boolean {
+    return this.#cursor.scan !== null && this.#hasSpace("scan");
+  }
+
+  #hasSpace(source: "log" | "scan"): boolean {
+    if (this.queue.size < CONSUMER_QUEUE_MAX) return true;
+    let failing = 0;
+    let untried = 0;
+    for (const { failures, isLive } of this.queue.values()) {
+      if (failures > 0) failing += 1;
+      else if (isLive || source === "scan") untried += 1;
+    }
+    return untried < CONSUMER_QUEUE_MAX && failing < CONSUMER_FAILING_MAX;
   }
 
   get #mayHaveReleased(): boolean {
@@ -133,12 +162,24 @@ export class Backlog {
     if (this.#mayHaveReleased) this.#repeatReleased(now);
     const { store } = this.#options;
     const cursor = this.#cursor;
-    if (cursor.scan === null && cursor.read < store.prunedThrough()) {
-      cursor.scan = { since: cursor.read, after: "" };
-      cursor.read = store.lastSequence();
+    if (cursor.scan === null && this.#gapScan === null && cursor.read < store.prunedThrough()) {
+      cursor.scan = { since: cursor.read, through: store.lastSequence(), after: "" };
+      cursor.read = cursor.scan.through;
     }
-    if (cursor.scan === null) this.#readLog(now);
-    else this.#readDocuments(cursor.scan, now);
+    if (this.#canScan) this.#readDocuments(cursor.scan!, now);
+    if (!this.#canReadLog) return;
+    if (this.#gapScan === null && cursor.read >= store.prunedThrough()) this.#readLog(now);
+    else this.#readGap(now);
+  }
+
+  /** Queues a document that the cursor has not reached yet, even if the queue is full. */
+  readAhead(name: string, now: number): void {
+    const row = this.#options.store.readDocument(name);
+    if (row === undefined || this.queue.has(row.key) || this.#hasPassed(row)) return;
+    const { read, complete, scan } = this.#cursor;
+    if (scan === null || row.lastSequence > read) return this.#add(row, row.lastArrivalMs, now, complete);
+    this.#addEarlier(row, now, Math.min(scan.since, complete));
+    if (this.#aheadOfScan.size < CONSUMER_QUEUE_MAX) this.#aheadOfScan.add(row.key);
   }
 
   /** Call this once the initial sync has ended. Everything that has arrived until then is inherited. */
@@ -205,8 +246,10 @@ export class Backlog {
 
   /** `untilMs`: see {@link Receipts.save}. */
   save(untilMs: number): void {
-    const queued = Array.from(this.queue.values(), ({ name }) => name);
-    const since = Array.from(this.queue.values(), (entry) => entry.since);
+    // After a restart, only this order keeps the latest edits ahead of a scan.
+    const entries = [...this.queue.values()].sort((one, other) => Number(other.isLive) - Number(one.isLive));
+    const queued = entries.map(({ name }) => name);
+    const since = entries.map((entry) => entry.since);
     writeCursor(this.#options.file, this.#epoch, {
       cursor: this.#cursor,
       queued,
@@ -243,10 +286,11 @@ export class Backlog {
     if (queued !== undefined) queued.repeat = String(Date.now());
   }
 
-  #hasPassed({ name, lastSequence }: DocumentRow): boolean {
+  #hasPassed(row: DocumentRow): boolean {
     const { read, scan } = this.#cursor;
-    if (lastSequence > read) return false;
-    return scan === null || lastSequence <= scan.since || Buffer.from(name).compare(Buffer.from(scan.after)) <= 0;
+    if (row.lastSequence > read) return false;
+    if (scan === null || !isWithin(scan, row) || this.#aheadOfScan.has(row.key)) return true;
+    return Buffer.from(row.name).compare(Buffer.from(scan.after)) <= 0;
   }
 
   #readLog(now: number): void {
@@ -265,31 +309,73 @@ export class Backlog {
     if (through === store.lastSequence()) this.#cursor.complete = through;
   }
 
-  #readDocuments({ since, after }: NonNullable<Cursor["scan"]>, now: number): void {
+  #readGap(now: number): void {
+    const cursor = this.#cursor;
+    const scan = this.#gapScan ?? { since: cursor.read, through: this.#options.store.lastSequence(), after: "" };
+    this.#gapScan = this.#scanPage(scan, (row) => this.#add(row, row.lastArrivalMs, now, cursor.complete));
+    if (this.#gapScan === null) cursor.read = scan.through;
+  }
+
+  #readDocuments(scan: Scan, now: number): void {
+    const cursor = this.#cursor;
+    cursor.scan = this.#scanPage(scan, (row) => {
+      if (!this.#aheadOfScan.has(row.key)) this.#addEarlier(row, now, Math.min(scan.since, cursor.complete));
+    });
+    if (cursor.scan !== null) return;
+    this.#aheadOfScan.clear();
+    this.isDirty = true;
+  }
+
+  /** Returns the rest of the scan. */
+  #scanPage(scan: Scan, found: (row: DocumentRow) => void): Scan | null {
     const { store, prefix } = this.#options;
-    const rows = store.listDocuments({ prefix, after, limit: CONSUMER_PAGE_ROWS, include: "all" });
-    for (const row of rows) {
-      if (row.lastSequence > since && row.lastSequence <= this.#cursor.read)
-        this.#add(row, row.lastArrivalMs, now, Math.min(since, this.#cursor.complete));
-    }
+    const rows = store.listDocuments({ prefix, after: scan.after, limit: CONSUMER_PAGE_ROWS, include: "all" });
+    for (const row of rows) if (isWithin(scan, row)) found(row);
     const last = rows.at(-1);
-    this.#cursor.scan = last === undefined ? null : { since, after: last.name };
-    this.isDirty ||= last === undefined;
+    return last === undefined ? null : { ...scan, after: last.name };
   }
 
   #add(row: DocumentRow, arrivedMs: number, now: number, since: ArrivalSequence): void {
-    // Incarnation 0 has only pending updates, so the document does not exist yet.
-    if (row.incarnation === 0 || isReservedName(row.name) || !row.name.startsWith(this.#options.prefix)) return;
-    if (!this.#options.names.has(row.name)) return;
-    const queued = this.queue.get(row.key);
-    if (queued === undefined) this.queue.set(row.key, newlyQueued(row, arrivedMs, now, since));
-    else queued.lastAt = now;
+    if (!this.#getsEvents(row)) return;
+    const queued = this.queue.get(row.key) ?? newlyQueued(row, arrivedMs, now, since);
+    queued.lastAt = now;
+    queued.isLive = true;
+    this.queue.set(row.key, queued);
   }
+
+  #addEarlier(row: DocumentRow, now: number, since: ArrivalSequence): void {
+    if (!this.#getsEvents(row) || this.queue.has(row.key)) return;
+    const queued = newlyQueued(row, row.lastArrivalMs, now, since);
+    queued.isLive = false;
+    this.queue.set(row.key, queued);
+  }
+
+  /** Incarnation 0 has only pending updates, so the document does not exist yet. */
+  #getsEvents({ name, incarnation }: DocumentRow): boolean {
+    const { prefix, names } = this.#options;
+    return incarnation > 0 && !isReservedName(name) && name.startsWith(prefix) && names.has(name);
+  }
+}
+
+function isWithin({ since, through }: Scan, { lastSequence }: DocumentRow): boolean {
+  return lastSequence > since && lastSequence <= through;
 }
 
 function newlyQueued({ name, key }: DocumentRow, sinceMs: number, now: number, since: ArrivalSequence): Queued {
   const editors = { through: since, users: [] };
-  return { name, key, sinceMs, firstAt: now, lastAt: now, retryAt: 0, failures: 0, tried: undefined, since, editors };
+  return {
+    name,
+    key,
+    isLive: true,
+    sinceMs,
+    firstAt: now,
+    lastAt: now,
+    retryAt: 0,
+    failures: 0,
+    tried: undefined,
+    since,
+    editors,
+  };
 }
 
 /**
@@ -300,7 +386,7 @@ function firstCursor({ store, scope, existing, inheritedThrough }: BacklogOption
   const boots = store.listBoots();
   const isFilling = store.readPhase() === "filling";
   const read = (boots.at(-1)?.firstSequence ?? 1) - 1;
-  const all = { since: BEFORE_ALL, after: "" };
+  const all = { since: BEFORE_ALL, through: read, after: "" };
   if (existing) return { scope, read, complete: read, baseline: BEFORE_ALL, isInherited: false, scan: all };
   const isInherited = wasLost || isFilling || boots.length <= 1;
   return {

@@ -1,10 +1,14 @@
 /** Limits and intervals of webhooks and consumer groups. */
 
 /**
- * Documents that a consumer queues in memory, plus at most one page. Further changes wait on disk. Lower: fewer
- * documents that the receiver always rejects are enough to block all others.
+ * Changed documents that wait in a consumer's memory for their first attempt, plus at most one page. A scan of existing
+ * documents can add as many. Further changes wait on disk.
  */
 export const CONSUMER_QUEUE_MAX = 10_000;
+/** Failing documents at which a consumer queues no others. Higher: more memory, and a larger cursor file. */
+export const CONSUMER_FAILING_MAX = 100_000;
+/** One in this many deliveries goes to the oldest reservation instead of the most urgent. Higher: slower scans under load. */
+export const CONSUMER_OLDEST_TURN = 4;
 /** Log rows or documents that a consumer reads in one turn of the event loop. Higher: longer pauses. */
 export const CONSUMER_PAGE_ROWS = 500;
 /** Ids of delivered events that a consumer remembers. Lower: more duplicates of documents that change often. */
@@ -19,6 +23,10 @@ export const CONSUMER_RETRY_MS_MAX = 60_000;
 export const CONSUMER_FAILURES_MAX = 8;
 /** The longest pause between attempts while the receiver is down. Higher: slower recovery after an outage. */
 export const CONSUMER_PAUSE_MS_MAX = 5_000;
+/** The same for the `store` hook, where a run of failures may be the fault of single rows. Higher: those delay the others. */
+export const STORE_PAUSE_MS_MAX = 100;
+/** Concurrent stores that scans and retries leave to new edits and flushes. Higher: a slower first scan. */
+export const STORE_SPARE_SLOTS = 2;
 /** The longest `Retry-After` that a webhook honours. Higher: one response can stop deliveries for longer. */
 export const WEBHOOK_RETRY_AFTER_MS_MAX = 300_000;
 /** A consumer that is further behind than this reports a problem. Lower: alerts during bursts of changes. */

@@ -23,8 +23,15 @@ export interface Cursor {
   isInherited: boolean;
   /** A document that is not queued has no undelivered change through this sequence. It trails `read` in a backlog. */
   complete: ArrivalSequence;
-  /** A pass over the documents in name order, for changes after `since` that the log no longer has. */
-  scan: { readonly since: ArrivalSequence; readonly after: string } | null;
+  scan: Scan | null;
+}
+
+/** A pass over the documents in name order, for the changes between two sequences that are not read from the log. */
+export interface Scan {
+  readonly since: ArrivalSequence;
+  /** Absent from the file before 0.12.0. Those releases take `read` for it, which only causes duplicates. */
+  readonly through: ArrivalSequence;
+  readonly after: string;
 }
 
 export interface SavedCursor {
@@ -44,7 +51,7 @@ const fileSchema = z.object({
     complete: z.int().optional(),
     baseline: z.int().nullable(),
     isInherited: z.boolean(),
-    scan: z.object({ since: z.int(), after: z.string() }).nullable(),
+    scan: z.object({ since: z.int(), through: z.int().optional(), after: z.string() }).nullable(),
   }),
   queued: z.array(z.string()),
   since: z.array(z.int()).optional(),
@@ -90,7 +97,7 @@ export function readCursor(
     read: Math.min(read, end),
     complete: Math.min(complete, end),
     baseline: baseline === null ? null : Math.min(baseline, end),
-    scan: scan && { ...scan, since: Math.min(scan.since, end) },
+    scan: scan && { ...scan, since: Math.min(scan.since, end), through: Math.min(scan.through ?? read, end) },
   };
   const since = stored.since?.map((sequence) => Math.min(sequence, end));
   return { cursor, queued: stored.queued, since, deliveries: stored.deliveries };

@@ -34,9 +34,13 @@ import {
   CONSUMER_DRAIN_MS,
   CONSUMER_FLUSH_MS,
   CONSUMER_LAST_RECEIPTS_MS,
+  CONSUMER_PAUSE_MS_MAX,
+  STORE_PAUSE_MS_MAX,
+  STORE_SPARE_SLOTS,
 } from "./consumer-limits.ts";
 import { STORE_GROUP, WEBHOOK_GROUP } from "./consumer-options.ts";
 import type { ConsumeSettings } from "./consumer-options.ts";
+import { DeliveryOrder } from "./delivery-order.ts";
 import { Drain } from "./drain.ts";
 import { findEditors } from "./editors.ts";
 import { eventIdOf, eventOf, shortHash } from "./event.ts";
@@ -103,8 +107,9 @@ export class Dispatcher {
   readonly #reservations: Reservations;
   readonly #flushes: Flushes;
   readonly #errors: HookErrors;
-  readonly #breaker = new CircuitBreaker();
-  readonly #granted = new Map<DocumentKey, Queued>();
+  readonly #isStore: boolean;
+  readonly #breaker: CircuitBreaker;
+  readonly #order: DeliveryOrder;
   readonly #running = new Map<DocumentKey, { readonly abort: AbortController; readonly ended: Promise<void> }>();
   /** A closing peer has little time, which must not be spent on waiting for a search. */
   readonly #draining = new AbortController();
@@ -137,6 +142,13 @@ export class Dispatcher {
       now,
     );
     this.#flushes = new Flushes(this.#backlog);
+    this.#isStore = options.group === STORE_GROUP;
+    this.#breaker = new CircuitBreaker(this.#isStore ? STORE_PAUSE_MS_MAX : CONSUMER_PAUSE_MS_MAX);
+    this.#order = new DeliveryOrder({
+      concurrency: options.concurrency,
+      spareSlots: this.#isStore ? STORE_SPARE_SLOTS : 0,
+      isFlushed: (name) => this.#flushes.hasName(name),
+    });
     if (options.takesOver) this.#takeOver = new TakeOver(this.#backlog);
     if (this.#backlog.wasLost) {
       const message = "a consumer's cursor is damaged or belongs to another database; checking all documents";
@@ -154,7 +166,7 @@ export class Dispatcher {
       hasLinks,
       isOnlyAsking: () => this.#takeOver !== undefined,
       judge: ([key, id]) =>
-        this.#holds(key)
+        this.#order.holds(key)
           ? { verdict: "reserved" }
           : (this.#backlog.outcomeOf(key, id) ?? { verdict: "free", isLoaded: this.#backlog.isLoaded(key, id) }),
       onReceipt: (id, beganMs) => this.#backlog.receipts.add(id, beganMs),
@@ -238,8 +250,9 @@ export class Dispatcher {
       );
     };
     const selects = (queued: Queued): boolean => name === undefined || queued.name === name;
+    if (name !== undefined) this.#backlog.readAhead(name, this.#now());
     this.#schedule(0);
-    await this.#flushes.wait({ through: this.#host.store.lastSequence(), selects }, timeoutMs, late, signal);
+    await this.#flushes.wait({ through: this.#host.store.lastSequence(), name, selects }, timeoutMs, late, signal);
   }
 
   /** Delivers for a closing peer. Each document gets one attempt, because the cursor keeps the rest. Never rejects. */
@@ -247,8 +260,10 @@ export class Dispatcher {
     if (this.#state !== "running") return;
     this.#draining.abort();
     const drain = new Drain(this.#host.store);
+    // Rows that always fail must not keep the last edits of other documents from being stored.
+    const isDown = (queued: Queued): boolean => this.#breaker.isOpen && !(this.#isStore && queued.isLive);
     const selects = (queued: Queued): boolean =>
-      queued.failures === 0 && this.#heldBy === undefined && !this.#breaker.isOpen && drain.owes(queued);
+      queued.failures === 0 && this.#heldBy === undefined && !isDown(queued) && drain.owes(queued);
     this.#schedule(0);
     await this.#flushes.wait({ through: Infinity, selects }, CONSUMER_DRAIN_MS, stopped).catch(() => undefined);
   }
@@ -269,7 +284,7 @@ export class Dispatcher {
     this.#nextTick.clear();
     this.#fakeTime.clear();
     this.#unregister();
-    this.#granted.clear();
+    this.#order.release();
     await within(STOP_GRACE_MS, Promise.all(Array.from(this.#running.values(), ({ ended }) => ended)));
     await within(CONSUMER_LAST_RECEIPTS_MS, this.#reservations.repeatReceipts());
     this.#state = "stopped";
@@ -278,6 +293,14 @@ export class Dispatcher {
     this.#reservations.close();
     this.#announcedMs = this.#running.size > 0 ? Date.now() : 0;
     this.#save(this.#now());
+    if (this.#isStore) this.#warnOfUnstored();
+  }
+
+  #warnOfUnstored(): void {
+    const { queue, hasMore } = this.#backlog;
+    if (queue.size === 0 || this.#heldBy === "apart") return;
+    const message = "some documents are not stored yet; keep this data folder unless another writer has them";
+    this.#host.log({ level: "warn", message, fields: { documents: queue.size, hasMore } });
   }
 
   /** An application's test may advance its fake timers past a debounce, or wait for it in real time. */
@@ -347,13 +370,8 @@ export class Dispatcher {
     } else if (this.#takeOver !== undefined || this.#host.cluster().filling === "receiving") this.#heldBy = "filling";
   }
 
-  #holds(key: DocumentKey): boolean {
-    return this.#granted.has(key) || this.#running.has(key);
-  }
-
   #isDue(queued: Queued, now: number): boolean {
     const { key, firstAt, lastAt, retryAt, tried } = queued;
-    if (this.#holds(key)) return false;
     const { debounceMs, maxWaitMs } = this.#options;
     const dueAt = Math.max(
       retryAt,
@@ -381,10 +399,10 @@ export class Dispatcher {
   }
 
   #reserveDue(now: number): void {
-    if (this.#reservations.isAsking || this.#granted.size > 0 || this.#breaker.isPaused(now)) return;
-    const due = [...this.#backlog.queue.values()].filter((queued) => this.#isDue(queued, now));
-    // Documents that have failed least go first, so those that always fail cannot keep the breaker open.
-    this.#ask(due.sort((a, b) => a.failures - b.failures).slice(0, CONSUMER_RESERVATIONS_MAX), now);
+    if (this.#reservations.isAsking || this.#breaker.isPaused(now)) return;
+    const isDue = (queued: Queued): boolean => this.#isDue(queued, now);
+    const due = this.#order.toReserve(this.#backlog.queue.values(), isDue, this.#breaker.isOpen);
+    this.#ask(due.slice(0, CONSUMER_RESERVATIONS_MAX), now);
   }
 
   #ask(due: readonly Queued[], now: number): void {
@@ -405,6 +423,7 @@ export class Dispatcher {
       if (this.#state !== "running") return;
       for (const [index, candidate] of candidates.entries()) this.#apply(candidate, judgements[index]!);
       this.#startGranted();
+      this.#schedule(0);
     });
   }
 
@@ -419,25 +438,24 @@ export class Dispatcher {
       this.#backlog.settle(queued, queued.tried, now);
     } else if (verdict === "reserved" || this.#takeOver !== undefined) {
       queued.retryAt = now + retryDelayMs(1);
-    } else if (!this.#breaker.isOpen || this.#granted.size + this.#running.size < this.#options.concurrency) {
-      // While the receiver is down for this peer, it takes only its probes and leaves the rest to the others.
-      this.#granted.set(queued.key, queued);
     } else {
-      queued.retryAt = now + retryDelayMs(1);
+      this.#order.grant(queued);
     }
   }
 
   #startGranted(): void {
-    if (this.#breaker.isPaused(this.#now())) this.#granted.clear();
-    for (const [key, queued] of this.#granted) {
-      if (this.#running.size >= this.#options.concurrency) return;
-      this.#granted.delete(key);
-      const abort = new AbortController();
-      // The handler starts in a later microtask, so that it finds the document running if it calls `stop`.
-      const ended = withoutContext(() => this.#host.synced().then(() => this.#deliver(queued, abort)));
-      this.#running.set(key, { abort, ended });
-    }
-    this.#schedule(0);
+    const now = this.#now();
+    if (this.#breaker.isPaused(now)) this.#order.release();
+    for (let next = this.#order.startNext(); next !== undefined; next = this.#order.startNext()) this.#start(next);
+    // While the receiver is down for this peer, it takes only its probes and leaves the rest to the others.
+    if (this.#breaker.isOpen) for (const queued of this.#order.release()) queued.retryAt = now + retryDelayMs(1);
+  }
+
+  #start(queued: Queued): void {
+    const abort = new AbortController();
+    // The handler starts in a later microtask, so that it finds the document running if it calls `stop`.
+    const ended = withoutContext(() => this.#host.synced().then(() => this.#deliver(queued, abort)));
+    this.#running.set(queued.key, { abort, ended });
   }
 
   /** Never rejects. It reports the state at this moment, which may be newer than the one that was reserved. */
@@ -457,7 +475,7 @@ export class Dispatcher {
         const token = this.#host.token(row.name);
         const isLoaded = this.#backlog.isLoaded(row.key, id);
         queued.editors = await findEditors(this.#host, row, queued.editors, signal);
-        const conflicts = await unlessAborted(this.#host.conflicts(row.name, this.#draining.signal), signal);
+        const conflicts = await this.#countConflicts(row.name, signal);
         const event = { ...eventOf(row, token, queued.editors.users, conflicts, isLoaded), id: sentId };
         await unlessAborted(Promise.resolve(handler(event, { signal })), signal);
         if (event.type !== "document.updated") await this.#host.deletionHandled(event.name);
@@ -469,8 +487,15 @@ export class Dispatcher {
     } finally {
       clearTimeout(timer);
       this.#running.delete(queued.key);
+      this.#order.end(queued.key);
       this.#startGranted();
+      if (!this.#order.hasGrantedLike(queued)) this.#schedule(0);
     }
+  }
+
+  /** The `store` hook is not told of conflicts, so it neither starts a search nor waits for one. */
+  async #countConflicts(name: string, signal: AbortSignal): Promise<number> {
+    return this.#isStore ? 0 : unlessAborted(this.#host.conflicts(name, this.#draining.signal), signal);
   }
 
   /** A receiver may drop duplicates by their id, so an event that may have been delivered before another gets a new one. */
@@ -512,7 +537,7 @@ export class Dispatcher {
     queued.retryAt = now + retryDelayMs(queued.failures);
     this.#host.log({ level: "debug", message: "an event was not delivered; retrying later", fields });
     // These handlers are the peer's own code. A webhook's problem says all that there is to say, and `store` logs itself.
-    if (fields.group === WEBHOOK_GROUP || fields.group === STORE_GROUP) return;
+    if (fields.group === WEBHOOK_GROUP || this.#isStore) return;
     const message = "a consumer's handler failed; the event is retried";
     this.#errors.log({ level: "warn", message, fields: { group: fields.group, name: fields.name } }, error);
   }

@@ -5,6 +5,8 @@ import type { Backlog, Queued } from "./backlog.ts";
 export interface Flush {
   /** Changes after this log row are not waited for. */
   readonly through: ArrivalSequence;
+  /** The only document that is waited for. The caller has queued it, so other changes need not be read first. */
+  readonly name?: string | undefined;
   readonly selects: (queued: Queued) => boolean;
 }
 
@@ -12,6 +14,8 @@ export class Flushes {
   readonly #backlog: Backlog;
   /** Each is bounded by its timeout. */
   readonly #waiting = new Map<Flush, (failure?: Error) => void>();
+  /** The number of callers that wait for each name. */
+  readonly #names = new Map<string, number>();
 
   constructor(backlog: Backlog) {
     this.#backlog = backlog;
@@ -28,6 +32,7 @@ export class Flushes {
         clearTimeout(timer);
         signal?.removeEventListener("abort", abort);
         this.#waiting.delete(flush);
+        this.#count(flush, -1);
         if (failure === undefined) resolve();
         else reject(failure);
       };
@@ -35,7 +40,12 @@ export class Flushes {
       const timer = setTimeout(() => end(late()), timeoutMs);
       signal?.addEventListener("abort", abort);
       this.#waiting.set(flush, end);
+      this.#count(flush, 1);
     });
+  }
+
+  hasName(name: string): boolean {
+    return this.#names.has(name);
   }
 
   awaits(queued: Queued): boolean {
@@ -46,7 +56,7 @@ export class Flushes {
   /** Resolves the callers whose documents have all left the queue. */
   check(): void {
     for (const [flush, end] of this.#waiting) {
-      if (!this.#backlog.hasRead(flush.through)) continue;
+      if (flush.name === undefined && !this.#backlog.hasRead(flush.through)) continue;
       if (![...this.#backlog.queue.values()].some((queued) => covers(flush, queued))) end();
     }
   }
@@ -55,6 +65,13 @@ export class Flushes {
   close(reason: Error): void {
     this.check();
     for (const end of this.#waiting.values()) end(reason);
+  }
+
+  #count({ name }: Flush, change: 1 | -1): void {
+    if (name === undefined) return;
+    const callers = (this.#names.get(name) ?? 0) + change;
+    if (callers > 0) this.#names.set(name, callers);
+    else this.#names.delete(name);
   }
 }
 

@@ -2,7 +2,7 @@
  * Exponential backoff for each document, and a circuit breaker for the receiver as a whole. A document that always
  * fails delays only itself, and a receiver that is down gets a few probes instead of the whole queue.
  */
-import { CONSUMER_FAILURES_MAX, CONSUMER_PAUSE_MS_MAX, CONSUMER_RETRY_MS_MAX } from "./consumer-limits.ts";
+import { CONSUMER_FAILURES_MAX, CONSUMER_RETRY_MS_MAX } from "./consumer-limits.ts";
 
 const FIRST_RETRY_MS = 1_000;
 const FIRST_PAUSE_MS = 250;
@@ -23,8 +23,13 @@ export function retryDelayMs(failures: number): number {
 }
 
 export class CircuitBreaker {
+  readonly #pauseMsMax: number;
   #failuresInRow = 0;
   #pausedUntil = 0;
+
+  constructor(pauseMsMax: number) {
+    this.#pauseMsMax = pauseMsMax;
+  }
 
   /** Whether the receiver counts as down. */
   get isOpen(): boolean {
@@ -42,7 +47,7 @@ export class CircuitBreaker {
   failed(error: unknown, now: number): void {
     this.#failuresInRow += 1;
     const doublings = this.#failuresInRow / CONSUMER_FAILURES_MAX - 1;
-    const ownMs = this.isOpen ? Math.min(CONSUMER_PAUSE_MS_MAX, FIRST_PAUSE_MS * 2 ** doublings) : 0;
+    const ownMs = this.isOpen ? Math.min(this.#pauseMsMax, FIRST_PAUSE_MS * 2 ** doublings) : 0;
     const askedMs = error instanceof RetryAfterError ? error.pauseMs : 0;
     this.#pausedUntil = Math.max(this.#pausedUntil, now + Math.max(ownMs, askedMs));
   }
