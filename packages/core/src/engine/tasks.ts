@@ -62,8 +62,11 @@ export class TaskRunner {
     };
   }
 
-  /** `failed` builds the error for any other failure, such as unreadable content or a thread that died. */
-  of<Module extends Tasks>(module: TaskModule, failed = unreadable): RunTask<Module> {
+  /**
+   * `failed` builds the error for any other failure, such as unreadable content or a thread that died. With
+   * `carriesDocument`, the arguments have the content, so the stored document does not count towards the task's size.
+   */
+  of<Module extends Tasks>(module: TaskModule, failed = unreadable, { carriesDocument = false } = {}): RunTask<Module> {
     const { folder, store, committed, assertOpen, reader } = this.#parts;
     const pool = this.#pools[module];
     return async (task, name, ...args) => {
@@ -72,7 +75,7 @@ export class TaskRunner {
       await committed();
       assertOpen();
       const job = { kind: "task", module, task, folder, name, args } as const;
-      const storedBytes = pool === this.reads ? 0 : storedBytesOf(store, name);
+      const storedBytes = carriesDocument || pool === this.reads ? 0 : storedBytesOf(store, name);
       // A large write is compacted at once. Converting the document at the same time would double the memory in use.
       if (module === "content" && storedBytes + inputBytesOf(job) > WORK_SMALL_BYTES_MAX)
         await this.#parts.pool.largeCompactionsEnded();

@@ -60,6 +60,7 @@ export class PeerContent {
   readonly #streams: ContentStreams;
   readonly #parts: PeerContentParts;
   readonly #run: RunTask<typeof TASKS>;
+  readonly #runOnCopy: RunTask<typeof TASKS>;
   readonly #large: LargeWork;
   readonly #small: SmallWrites;
   #queuedCharacters = 0;
@@ -67,6 +68,7 @@ export class PeerContent {
   constructor(parts: PeerContentParts) {
     this.#parts = parts;
     this.#run = parts.tasks.of("content", unreadable);
+    this.#runOnCopy = parts.tasks.of("content", unreadable, { carriesDocument: true });
     this.#large = parts.large;
     this.#streams = new ContentStreams(parts);
     this.#small = new SmallWrites(parts);
@@ -98,7 +100,8 @@ export class PeerContent {
   ): Promise<RenderedContent> {
     checkName(name);
     this.#parts.assertOpen();
-    return this.#large.run(name, update?.length ?? 0, () => this.#run("read", name, { ...what, update }));
+    const run = update === undefined || what.isBase === true ? this.#run : this.#runOnCopy;
+    return this.#large.run(name, update?.length ?? 0, () => run("read", name, { ...what, update }));
   }
 
   /** Renders a past state. Errors: YARROW_DOCUMENT_NOT_FOUND if this peer did not have the document then. */

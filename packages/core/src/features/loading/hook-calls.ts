@@ -12,12 +12,11 @@ import type { Slots } from "../../base/shared-slots.ts";
 import { unlessAborted } from "../../base/unless-aborted.ts";
 import type { HandleHost } from "../../documents/document-handle.ts";
 import type { Writer } from "../../documents/writer.ts";
-import type { SqliteStore } from "../../store/sqlite-store.ts";
 import { LOAD_TIMEOUT_MS, REVISION_LENGTH_MAX } from "./load-limits.ts";
 import { LoadMemory } from "./load-memory.ts";
 import { withWaiting } from "./loaded-update.ts";
 import type { Converters } from "./loaded-update.ts";
-import { formatOf, isConverted, refusalOf, rowOf, stateOf } from "./row.ts";
+import { formatOf, hasInvalidRevision, isConverted, refusalOf, rowOf, stateOf } from "./row.ts";
 import type { FilledRow, Row } from "./row.ts";
 
 /** The `load` and `store` options. All spaces of a peer share the slots. */
@@ -47,8 +46,7 @@ export interface LoaderParts extends Converters {
   /** Undefined without the `store` hook, and while this peer may not store. */
   readonly storing: () => Storing | undefined;
   readonly hook: LoadHook;
-  readonly store: SqliteStore;
-  readonly replica: Pick<Replica, "notYet" | "stateVector">;
+  readonly replica: Pick<Replica, "covers" | "notYet" | "stateVector">;
   readonly clock: () => number;
   readonly host: Pick<HandleHost, "committed" | "refusal">;
   readonly writer: Writer;
@@ -71,6 +69,7 @@ export interface Asking {
 export const ARRIVED: Error = new Error("the document has arrived");
 
 const NO_REVISION = `with store, the answer needs a revision: a number, or a string of up to ${REVISION_LENGTH_MAX} characters`;
+const INVALID_REVISION = `a revision must be a number, or a string of up to ${REVISION_LENGTH_MAX} characters`;
 
 export class HookCalls {
   readonly #parts: LoaderParts;
@@ -115,6 +114,7 @@ export class HookCalls {
         const row = await rowOf(this.#parts, question.name, answer, memory);
         if (hook.store !== undefined && row.kind !== "empty" && row.revision === undefined)
           throw new Error(NO_REVISION);
+        if (hook.store !== undefined && hasInvalidRevision(answer)) this.#warnOfRevision(question.name);
         await host.committed();
         signal.throwIfAborted();
         await use(row);
@@ -182,6 +182,12 @@ export class HookCalls {
   close(): void {
     this.#isClosed = true;
     this.#health.close();
+  }
+
+  /** This is no failure, because a `store` without a condition needs no revision. */
+  #warnOfRevision(name: string): void {
+    const message = "load returned an invalid revision for an empty row, so store gets none";
+    this.#errors.log({ level: "warn", message, fields: { name } }, new Error(INVALID_REVISION));
   }
 
   #report(): void {

@@ -3,16 +3,20 @@ import { isUint8Array } from "node:util/types";
 import { CONTENT_BYTES_MAX, stringifyJson } from "@yarrow/content";
 import { DOCUMENT_BYTES_MAX } from "@yarrow/protocol";
 import { doWork, mergeUpdates } from "@yarrow/replica";
+import type { Contribution } from "@yarrow/replica";
 import type { LoadedRoot } from "../../api/load.ts";
 import type { TASKS } from "../content/content-jobs.ts";
 import { asEncodingV1 } from "../../documents/convert-update.ts";
 import { EMPTY_UPDATE } from "../../documents/writer.ts";
 import type { TaskRunner } from "../../engine/tasks.ts";
 import type { WorkerPool } from "../../engine/worker-pool.ts";
+import type { SqliteStore } from "../../store/sqlite-store.ts";
 import { LOAD_ROOTS_MAX } from "./load-limits.ts";
 import type { LoadMemory } from "./load-memory.ts";
+import { recognizeStored } from "./stored-states.ts";
 
 export interface Converters {
+  readonly store: SqliteStore;
   readonly pool: WorkerPool;
   readonly tasks: TaskRunner;
   readonly editorSchema: string | undefined;
@@ -23,6 +27,8 @@ export interface LoadedUpdate {
   readonly update: Uint8Array;
   /** The edits behind a gap. Yjs carries them along in every state, although no editor shows them. */
   readonly waiting?: Uint8Array;
+  /** The clocks and deletions of `update`, if this peer has stored it. Nothing is waiting then. */
+  readonly contribution?: Contribution;
 }
 
 /** Larger updates are checked in the worker thread. */
@@ -69,7 +75,7 @@ export function withWaiting({ update, waiting }: LoadedUpdate): Uint8Array {
 
 /** The update keeps its client ids. New ones would double the content when a browser has an offline copy. */
 export async function checkUpdate(
-  pool: WorkerPool,
+  { pool, store }: Converters,
   name: string,
   content: unknown,
   memory: LoadMemory,
@@ -81,6 +87,8 @@ export async function checkUpdate(
   const isEmptyDocument = update.length === 2 && update.every((byte) => byte === 0);
   if (isEmptyDocument) return { update: EMPTY_UPDATE };
   if (update[0] === 0) throw new Error("the update is not a whole document: it has no content");
+  const contribution = recognizeStored(store.caches, name, update);
+  if (contribution !== undefined) return { update, contribution };
   const job = { kind: "check", update } as const;
   const result = update.length <= INLINE_BYTES_MAX ? doWork(job) : await pool.runWhileOpen(job, name);
   if (result.kind === "failed") throw new Error(result.detail);

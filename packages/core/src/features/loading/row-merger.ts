@@ -40,10 +40,9 @@ export class RowMerger {
    * Client ids are random, so one that wrote to both shows a common history. The exceptions are containers, and 0, which
    * programs choose for content that they convert on each call.
    */
-  compare(document: DocumentRow, { update }: LoadedUpdate): Comparison {
+  compare(document: DocumentRow, { update, contribution }: LoadedUpdate): Comparison {
     const ours = this.#clocksOf(document.name);
-    const sections = scanUpdate(update, MERGED_LIMITS).sections.flatMap(splitAtGaps);
-    const theirs = new Map(sections.filter(({ start }) => start === 0).map(({ client, end }) => [client, end]));
+    const theirs = contribution?.clocks ?? clocksIn(update);
     const clients = [...theirs.keys()];
     const fence = fenceOf(document);
     const differsInZero = ours.has(0) && theirs.has(0) && ours.get(0) !== theirs.get(0);
@@ -74,8 +73,9 @@ export class RowMerger {
     return Y.decodeStateVector(replica.stateVector(name, clock()));
   }
 
-  #isKnown({ id, name }: DocumentRow, { update, waiting }: LoadedUpdate): boolean {
-    const { store } = this.#parts;
+  #isKnown({ id, name }: DocumentRow, { update, waiting, contribution }: LoadedUpdate): boolean {
+    const { store, replica, clock } = this.#parts;
+    if (contribution !== undefined) return replica.covers(name, contribution, clock());
     const document = readAlive(store, name);
     const covers = (part: Uint8Array): boolean =>
       document?.covers(contributionOf(scanUpdate(part, MERGED_LIMITS))) === true;
@@ -104,4 +104,9 @@ export class RowMerger {
     }
     return isRow ? "row" : "doubtful";
   }
+}
+
+function clocksIn(update: Uint8Array): Map<number, number> {
+  const sections = scanUpdate(update, MERGED_LIMITS).sections.flatMap(splitAtGaps);
+  return new Map(sections.filter(({ start }) => start === 0).map(({ client, end }) => [client, end]));
 }

@@ -33,7 +33,7 @@ export async function rowOf(converters: Converters, name: string, answer: unknow
     case "empty":
       return { kind: "empty", revision };
     case "update":
-      return { kind: "yjs", revision, state: await checkUpdate(converters.pool, name, content, memory) };
+      return { kind: "yjs", revision, state: await checkUpdate(converters, name, content, memory) };
     case "roots":
       return { kind: "converted", revision, state: await convertRoots(converters, name, content, memory) };
     case "markdown":
@@ -55,6 +55,12 @@ export function stateOf(row: Row): LoadedUpdate | undefined {
 
 export function isRevision(value: unknown): value is Revision {
   return Number.isFinite(value) || (typeof value === "string" && value.length <= REVISION_LENGTH_MAX);
+}
+
+/** A row that does not exist has no revision, which `null` may also say. */
+export function hasInvalidRevision(answer: unknown): boolean {
+  const { revision } = (answer ?? {}) as Fields;
+  return revision !== undefined && revision !== null && !isRevision(revision);
 }
 
 export function refusalOf(answer: unknown): string | undefined {

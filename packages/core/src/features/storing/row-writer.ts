@@ -9,18 +9,21 @@ import type { LogLine } from "../../base/log.ts";
 import { unlessAborted } from "../../base/unless-aborted.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
 import { EMPTY_UPDATE } from "../../documents/writer.ts";
+import type { SqliteStore } from "../../store/sqlite-store.ts";
 import { checkReadOptions } from "../content/options.ts";
 import { contentOf } from "../content/peer-content.ts";
 import type { PeerContent } from "../content/peer-content.ts";
 import { LOAD_TIMEOUT_MS } from "../loading/load-limits.ts";
 import { isRevision } from "../loading/row.ts";
 import type { Row } from "../loading/row.ts";
+import { rememberStored } from "../loading/stored-states.ts";
 import { hashRevision } from "./row-memory.ts";
 import type { RowMemory } from "./row-memory.ts";
 import type { Occasion } from "./row-parts.ts";
 
 export interface RowWriterParts {
   readonly hook: Store;
+  readonly store: SqliteStore;
   readonly content: PeerContent;
   readonly memory: RowMemory;
   readonly counters: Pick<Counters, "hookFailures">;
@@ -41,12 +44,15 @@ export class RowWriter {
   async write(name: string, { revision }: Row, update: Uint8Array, occasion: Occasion): Promise<Revision | undefined> {
     const { editors, loaded } = occasion;
     // The hook gets a copy, because the peer may still need the bytes.
-    const state = { update: update.slice(), read: this.#readerOf(name, update) };
+    const state = { update: update.slice(), read: this.#readerOf(name, update, loaded !== true) };
     const request = { type: "document.store", name, revision, ...state, editors, ...(loaded && { loaded }) } as const;
     const answer = await this.#call(name, occasion, (signal) => ({ ...request, signal }));
     if (answer === undefined || answer === null) return undefined;
     const { revision: stored } = answer as { readonly revision?: unknown };
-    if (isRevision(stored)) return stored;
+    if (isRevision(stored)) {
+rememberStored(this.#parts.store.caches, name, update);
+return stored;
+}
     const shown = inspect(answer, { depth: -1, customInspect: false }).slice(0, 40);
     throw notStored(name, `store must return { revision }, or undefined if the row has changed, not ${shown}`);
   }
@@ -84,11 +90,11 @@ export class RowWriter {
     }
   }
 
-  #readerOf(name: string, update: Uint8Array) {
+  #readerOf(name: string, update: Uint8Array, isRepeated: boolean) {
     const { content } = this.#parts;
     return async <Format extends ContentFormat>(options: ReadOptions<Format>): Promise<ContentFormats[Format]> => {
       const { root, format } = checkReadOptions(options);
-      const rendered = await content.render(name, update, { root, format }).catch((error: unknown) => {
+      const rendered = await content.render(name, update, { root, format, isRepeated }).catch((error: unknown) => {
         const lacksRoot = error instanceof YarrowError && error.code === "YARROW_DOCUMENT_NOT_FOUND";
         if (lacksRoot) return content.render(name, EMPTY_UPDATE, { root, format });
         throw error;
