@@ -499,6 +499,16 @@ program
   });
 
 program
+  .command("first-store")
+  .description("edit pages while the first start with the store hook works through the existing documents")
+  .option("--documents <n>", "existing documents", count, 20_000)
+  .option("--latency-ms <n>", "time that the database takes for each statement", count, 2)
+  .action(async (chosen: { documents: number; latencyMs: number }) => {
+    const { runFirstStore } = await import("./backend/first-store.ts");
+    await conclude("first-store", (progress) => runFirstStore({ ...chosen, progress }));
+  });
+
+program
   .command("store-hook")
   .description("save edited pages with the store hook, and with a consumer that does the same by hand")
   .option("--pages <n>", "pages that are edited in each run", count, 200)

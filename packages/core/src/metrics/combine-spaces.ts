@@ -37,7 +37,7 @@ export function combineSpaces(host: PeerStatus, spaces: readonly PeerStatus[]): 
     query: combineQueries(all.map(({ query }) => query)),
     backup: combineBackups(all.map(({ backup }) => backup)),
     archive: combineArchives(all.flatMap(({ archive }) => archive ?? [])),
-    consumers: combineWebhooks(all.flatMap(({ consumers }) => consumers.filter(({ group }) => group === "webhook"))),
+    consumers: ["webhook", "@store"].flatMap((group) => combineGroup(all, group)),
   };
 }
 
@@ -71,13 +71,14 @@ function combineArchives(archives: readonly NonNullable<PeerStatus["archive"]>[]
   };
 }
 
-function combineWebhooks(webhooks: PeerStatus["consumers"]): PeerStatus["consumers"] {
-  return webhooks.slice(0, 1).map((first) => ({
+function combineGroup(all: readonly PeerStatus[], name: string): PeerStatus["consumers"] {
+  const members = all.flatMap(({ consumers }) => consumers.filter(({ group }) => group === name));
+  return members.slice(0, 1).map((first) => ({
     ...first,
-    behindMs: Math.max(...webhooks.map(({ behindMs }) => behindMs)),
-    waiting: sum(webhooks, ({ waiting }) => waiting),
-    delivered: sum(webhooks, ({ delivered }) => delivered),
-    failures: sum(webhooks, ({ failures }) => failures),
+    behindMs: Math.max(...members.map(({ behindMs }) => behindMs)),
+    waiting: sum(members, ({ waiting }) => waiting),
+    delivered: sum(members, ({ delivered }) => delivered),
+    failures: sum(members, ({ failures }) => failures),
   }));
 }
 

@@ -104,11 +104,7 @@ function readWebhook(to: Instruments, consumers: PeerStatus["consumers"]): void 
 
 function readUnstored(to: Instruments, consumers: PeerStatus["consumers"]): void {
   const store = consumers.find(({ group }) => group === "@store");
-  if (store === undefined) {
-    // A writer that becomes a follower leaves the group.
-    to.omit("yarrow_unstored_age_seconds");
-    return to.omit("yarrow_unstored_documents");
-  }
+  if (store === undefined) return;
   to.set("yarrow_unstored_age_seconds", store.behindMs / 1_000);
   to.set("yarrow_unstored_documents", store.waiting);
 }

@@ -48,7 +48,11 @@ export class DeliveryOrder {
       const list = lists.get(this.#priorityOf(queued));
       if (list !== undefined && !this.holds(queued.key) && isDue(queued)) list.push(queued);
     }
-    if (keepsFailing) lists.get("live")?.sort((one, other) => other.lastAt - one.lastAt);
+    if (keepsFailing)
+      lists
+        .get("live")
+        ?.reverse()
+        .sort((one, other) => other.lastAt - one.lastAt);
     // Documents that have failed least go first, so those that always fail cannot keep the circuit breaker open.
     lists.get("retry")?.sort((one, other) => one.failures - other.failures);
     return [...lists.values()].flat();

@@ -50,9 +50,9 @@ export class RowWriter {
     if (answer === undefined || answer === null) return undefined;
     const { revision: stored } = answer as { readonly revision?: unknown };
     if (isRevision(stored)) {
-rememberStored(this.#parts.store.caches, name, update);
-return stored;
-}
+      rememberStored(this.#parts.store.caches, name, update);
+      return stored;
+    }
     const shown = inspect(answer, { depth: -1, customInspect: false }).slice(0, 40);
     throw notStored(name, `store must return { revision }, or undefined if the row has changed, not ${shown}`);
   }
