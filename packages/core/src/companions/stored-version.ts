@@ -30,6 +30,8 @@ export interface Description extends Omit<Version, "id" | "at" | "kept"> {
   /** The origins of the document that it belongs to. Absent before 0.4.0. */
   readonly origins?: readonly Origin[] | undefined;
   readonly kept?: boolean;
+  /** Set if a rewrite saved it, and it has no edit since the previous load or rewrite. It gives way at the limits. */
+  readonly expendable?: true | undefined;
   /** Whether the version has a `waiting` update. */
   readonly waits?: boolean;
   /** The kind of conflict that a kept version is listed as, if not `deleted`. With `none`, a ledger has its content. */

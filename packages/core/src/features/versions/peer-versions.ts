@@ -11,7 +11,7 @@ import type { AuthorsOptions, DocumentAuthors } from "../../api/authors.ts";
 import type { PastDocument, PastOptions, RevertOptions, RevertResult } from "../../api/history.ts";
 import type { SaveVersionOptions, Version } from "../../api/versions.ts";
 import type { AuthorRecorder } from "../authors/author-recorder.ts";
-import { VERSION_BYTES_MAX, VERSION_LABEL_MAX, VERSIONS_BYTES_MAX, VERSIONS_MAX } from "../../base/limits.ts";
+import { VERSION_BYTES_MAX, VERSION_LABEL_MAX } from "../../base/limits.ts";
 import { eraOf } from "../../companions/names.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import { EMPTY_STATE } from "../../documents/writer.ts";
@@ -29,6 +29,7 @@ import {
   versionSizes,
 } from "../../companions/stored-version.ts";
 import type { NewVersion, StoredVersion, VersionNames } from "../../companions/stored-version.ts";
+import { versionsToDrop } from "./expendable-versions.ts";
 import { removalOf } from "./removal.ts";
 import type { CapturedVersion, TASKS } from "./version-tasks.ts";
 import type { Acting } from "../../documents/actor.ts";
@@ -71,10 +72,11 @@ export class PeerVersions {
       }
       if (expects !== "*" && expects !== captured.fingerprint)
         throw new YarrowError("YARROW_DOCUMENT_CHANGED", `${name} does not have the expected fingerprint`);
-      this.#reserve(name, id, captured.bytes);
+      const dropped = this.#reserve(name, id, captured.bytes);
       const description = { ...captured, label, by: principal || undefined, atMs: Date.now() };
       const names = versionNames(name, captured.incarnation, id);
-      await this.#store(name, names, { edit, description }, { copies, timeoutMs, signal });
+      const storing = this.#store(name, names, { edit, description }, { copies, timeoutMs, signal });
+      await Promise.all([storing, this.#drop(name, dropped)]);
       return describeVersion(id, description);
     } finally {
       this.#saving.delete(id);
@@ -103,8 +105,10 @@ export class PeerVersions {
     const write = (companion: string, update: Uint8Array): Promise<unknown> =>
       writer.merge({ name: companion, incarnation: 1, update }, { by: "peer", signal }, name);
     try {
-      this.#reserve(name, id, captured.bytes);
-      await Promise.all([write(names.state, edit), write(names.description, encodeValue(description))]);
+      signal.throwIfAborted();
+      const dropped = this.#reserve(name, id, captured.bytes);
+      const writes = [write(names.state, edit), write(names.description, encodeValue(description))];
+      await Promise.all([...writes, this.#drop(name, dropped)]);
       return id;
     } finally {
       this.#saving.delete(id);
@@ -155,14 +159,12 @@ export class PeerVersions {
 
   async remove(name: string, id: string): Promise<boolean> {
     this.#check(name);
-    const { writer, store, committed } = this.#parts;
+    const { writer, committed } = this.#parts;
     writer.check(name);
     if (!isVersionId(id)) return false;
     await committed();
     this.#parts.assertOpen();
-    const writes = removalOf(store, name, id);
-    await Promise.all(writes.map((write) => writer.merge(write, { by: "peer", copies: 0 }, name)));
-    return writes.length > 0;
+    return this.#drop(name, [id]);
   }
 
   async authors(name: string, { root, since, version }: AuthorsOptions = {}): Promise<DocumentAuthors> {
@@ -180,8 +182,19 @@ export class PeerVersions {
     checkName(name);
   }
 
-  /** Errors: YARROW_VERSION_LIMIT. Partitioned peers each apply the limits to the versions that they have. */
-  #reserve(name: string, id: string, bytes: number): void {
+  /** Resolves to whether any of the versions existed. */
+  async #drop(name: string, ids: readonly string[]): Promise<boolean> {
+    const { writer, store } = this.#parts;
+    const writes = ids.flatMap((id) => removalOf(store, name, id));
+    await Promise.all(writes.map((write) => writer.merge(write, { by: "peer", copies: 0 }, name)));
+    return writes.length > 0;
+  }
+
+  /**
+   * Returns the versions that must give way. Errors: YARROW_VERSION_LIMIT. Partitioned peers each apply the limits to the
+   * versions that they have.
+   */
+  #reserve(name: string, id: string, bytes: number): string[] {
     if (bytes > VERSION_BYTES_MAX) {
       throw new YarrowError(
         "YARROW_VERSION_LIMIT",
@@ -192,12 +205,7 @@ export class PeerVersions {
     this.#saving.set(id, { name, bytes });
     const sizes = versionSizes(this.#parts.store, name);
     for (const [saving, version] of this.#saving) if (version.name === name) sizes.set(saving, version.bytes);
-    const total = [...sizes.values()].reduce((sum, size) => sum + size, 0);
-    if (sizes.size <= VERSIONS_MAX && total <= VERSIONS_BYTES_MAX) return;
-    const limit = sizes.size > VERSIONS_MAX ? `${VERSIONS_MAX} versions` : `${VERSIONS_BYTES_MAX} bytes of versions`;
-    throw new YarrowError("YARROW_VERSION_LIMIT", `${name} has reached the limit of ${limit}`, {
-      hint: "Remove versions that you no longer need.",
-    });
+    return versionsToDrop(this.#parts.store, name, sizes);
   }
 
   /** Both writes enter the same batch, and therefore the same transaction. */
