@@ -3,7 +3,7 @@
  * erasures, files, loading and revocations. They share one reader, one writer, one queue of names for background work, and
  * one task runner, which waits for queued edits.
  */
-import { YarrowError } from "@yarrow/protocol";
+import { YarrowError, isAlive } from "@yarrow/protocol";
 import type { Role } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
 import type { Actor, Fact, Replica, RoleSet, SetRole } from "@yarrow/replica";
@@ -14,6 +14,8 @@ import type { PeerArchive } from "./archive/peer-archive.ts";
 import { AuthorRecorder } from "./features/authors/author-recorder.ts";
 import { NameLocks } from "./base/name-locks.ts";
 import type { Problems } from "./base/problems.ts";
+import { NO_EVIDENCE } from "./companions/row-marks.ts";
+import type { EndDocument } from "./companions/row-marks.ts";
 import { hasFiles } from "./companions/stored-file.ts";
 import { PeerConflicts } from "./features/conflicts/peer-conflicts.ts";
 import { LargeWork } from "./features/content/large-work.ts";
@@ -22,9 +24,10 @@ import { DocumentCopier } from "./documents/copy.ts";
 import { listDocuments } from "./documents/document-detail.ts";
 import type { HandleHost } from "./documents/document-handle.ts";
 import { Erasures } from "./documents/erasures.ts";
+import type { ErasedState } from "./documents/erasures.ts";
 import { encodeTokenText } from "./documents/fresh-reads.ts";
 import { OlderPeers } from "./documents/older-peers.ts";
-import { DocumentReader } from "./documents/reader.ts";
+import { DocumentReader, incarnationOf } from "./documents/reader.ts";
 import { Seeds } from "./documents/seed-document.ts";
 import { Writer } from "./documents/writer.ts";
 import { NameQueue } from "./engine/name-queue.ts";
@@ -34,6 +37,7 @@ import { UploadFolder } from "./features/files/upload-folder.ts";
 import { Loader } from "./features/loading/loader.ts";
 import { PeerRows } from "./features/storing/peer-rows.ts";
 import type { PeerRowsParts } from "./features/storing/peer-rows.ts";
+import { watched } from "./features/storing/silence-watch.ts";
 import { Revocations } from "./features/revocations/revocations.ts";
 import type { RevocationsParts } from "./features/revocations/revocations.ts";
 import type { Counters } from "./base/counters.ts";
@@ -103,7 +107,7 @@ export class Features {
   readonly rows: PeerRows | undefined;
   readonly revocations: Revocations;
   readonly uploads: UnfinishedUploads;
-  readonly #shared: RenameParts & Pick<FeatureParts, "host">;
+  readonly #shared: RenameParts & Pick<FeatureParts, "host" | "store">;
   readonly #roleChanges = new NameLocks();
   readonly #closing = new AbortController();
   readonly tasks: TaskRunner;
@@ -144,7 +148,8 @@ export class Features {
       carry: (...hidden) => this.content.lateEdits.carry(...hidden),
     });
     this.seeds = new Seeds({ ...shared, documents: (query) => listSynced(parts, query) });
-    this.loader = options.load && new Loader({ ...forContent, hook: options.load, storing: () => this.rows?.storing });
+    const hook = options.load && watched(options.load);
+    this.loader = hook && new Loader({ ...forContent, hook, storing: () => this.rows?.storing });
     this.rows = this.loader && this.#createRows(parts, this.loader);
     this.revocations = new Revocations({ ...shared, log: options.log });
     const isCatchingUp = (): boolean => replica.status(clock()).catchingUp !== undefined;
@@ -185,18 +190,33 @@ export class Features {
   readonly files = (): Promise<PeerFiles> =>
     (this.#files ??= import("./features/files/peer-files.ts").then(({ PeerFiles }) => PeerFiles.load(this.#forFiles)));
 
+  /** Every call that deletes, erases or renames a document goes through here. */
+  readonly end: EndDocument = (call, work) => this.rows?.end(call, work) ?? work(NO_EVIDENCE);
+
   readonly rename = (from: string, to: string, options: RenameOptions): Promise<CopyResult> =>
-    rename(this.#shared, from, to, options);
+    this.end({ name: from, renamedTo: to }, (evidence) => rename(this.#shared, from, to, options, evidence));
 
   /** Resolves to true if the document existed. */
-  readonly delete = async (name: string, by: Actor, expects?: string): Promise<boolean> => {
+  readonly delete = async (name: string, by: Actor, expects?: string, bulk?: object): Promise<boolean> => {
     checkName(name);
     this.#shared.assertMayDelete(name);
     // A rule must see the content that the application has.
     if (this.writer.hasRule(name) && this.loader?.isNeeded(name) === true) await this.loader.load(name);
-    if (this.loader !== undefined && (await this.loader.deleteUnloaded(name, expects))) return true;
-    return this.writer.delete({ name, by, expects, ending: "deleted" });
+    return this.end({ name, bulk }, async (evidence) => {
+      if (this.loader !== undefined && (await this.loader.deleteUnloaded(name, expects, evidence))) return true;
+      const deletion = { name, by, expects, ending: "deleted" } as const;
+      if (evidence === NO_EVIDENCE) return this.writer.delete(deletion);
+      const { store } = this.#shared;
+      const present = store.syncs.peek(() => incarnationOf(store, name));
+      return this.writer.delete({ ...deletion, ...(isAlive(present) && evidence(present + 1)) });
+    });
   };
+
+  readonly erase = (name: string, expects?: string): Promise<ErasedState> =>
+    this.end({ name }, async (evidence) => {
+      if (this.loader !== undefined) await this.loader.deleteUnloaded(name, expects, evidence);
+      return this.erasures.erase(name, expects, evidence);
+    });
 
   /** Call it before accepting edits, which may need the disk space of the previous process's unfinished uploads. */
   async loadUploads(): Promise<void> {
@@ -256,7 +276,7 @@ export class Features {
     const { writer, tasks, content, versions } = this;
     const { load, log } = parts.options;
     const closing = this.#closing.signal;
-    return new PeerRows({ ...parts, hook: load!, log, loading, writer, tasks, content, versions, closing });
+    return new PeerRows({ ...parts, hook: watched(load!), log, loading, writer, tasks, content, versions, closing });
   }
 
   async #sweepUploads(): Promise<void> {

@@ -59,6 +59,7 @@ export function createBackend(running: PeerContext): PeerBackend {
     firstStored: (prefix) =>
       store.syncs.peek(() => store.listDocuments({ prefix, limit: 1, include: "alive" }))[0]?.name,
     erasures: services.features.erasures,
+    eraseWithRow: services.features.loader && services.features.erase,
     finishErasure: (name, how) => finishErasure(running, name, how),
     namesChanged: () => services.namesChanged(),
     drain: () => running.drain(),
@@ -148,9 +149,9 @@ export function recordParts(running: PeerContext): Sources["records"] {
     show: showOf(running),
     synced: () => running.synced(),
     enter: (name) => running.enter(OPERATIONS.write, name),
-    delete: (name, by) => {
+    delete: (name, by, bulk) => {
       running.enter(OPERATIONS.delete, name);
-      return features.delete(name, by);
+      return features.delete(name, by, undefined, bulk);
     },
   };
 }
@@ -233,6 +234,7 @@ function createSources(running: PeerContext): Sources {
       staleEdits: services.features.staleEdits,
       users: services.authentication?.users,
       assertMayDelete: services.bridge.assertMayDelete,
+      end: services.features.end,
       synced: () => running.synced(),
     },
     records: recordParts(running),

@@ -122,11 +122,10 @@ function documentMethods(running: PeerContext) {
         : forwardEdit(moveHost(running), name, state, options),
     delete: (name: string, options?: DeleteOptions) => deleteDocument(running, name, options),
     erase: async (name, options = {}) => {
-      if (features.loader !== undefined) await features.loader.deleteUnloaded(name, options.expects);
       const both = hosting && (await hosting.eraseWithOldCopy(name, options));
       if (both !== undefined) return both;
       const removedFile = findRetained(store.folder);
-      const was = await features.erasures.erase(name, options.expects);
+      const was = await features.erase(name, options.expects);
       return { was, ...(await finishErasure(running, name, options)), ...(removedFile && { removedFile }) };
     },
     flush: (name, options) => rowsFor("flush", features).flush(name, options),
@@ -237,7 +236,7 @@ function deleteDocument(running: PeerContext, name: string, options: DeleteOptio
   const by = operator(checkPrincipal(principal));
   if (!moved) return features.delete(name, by, expects);
   bridge.assertMayDelete(name);
-  return endMove(moveHost(running), name, moved.files, { by, expects });
+  return features.end({ name }, (evidence) => endMove(moveHost(running), name, moved.files, { by, expects }, evidence));
 }
 
 function moveHost(running: PeerContext): ForwardHost {

@@ -13,6 +13,7 @@ import { compareNames, encodeCopy, isOriginMark, listVisible } from "@yarrow/rep
 import type { DocumentRow } from "@yarrow/replica";
 import type { ExportedState } from "../api/transfer.ts";
 import { companionName, familyOf } from "../companions/names.ts";
+import { withAbsence } from "../companions/row-marks.ts";
 import { uploadsOf } from "../features/files/list-files.ts";
 import { exportedFilesOf } from "../features/lineage/export-files.ts";
 import { exportMove } from "../features/moves/export-move.ts";
@@ -280,7 +281,7 @@ function readState(store: SqliteStore, { name, companion, storedName }: Position
   if (document.state === "absent" || document.state === "lost") return { name, state: undefined };
   const state = unlessDamaged(() => ({
     incarnation: document.row.incarnation,
-    fence: [...document.fence].filter((id) => !isOriginMark(id)),
+    fence: withAbsence(store, document.row, document.fence).filter((id) => !isOriginMark(id)),
     update:
       document.state === "deleted" ? new Uint8Array() : encodeCopy(document.parts(), document.deleteSet(), keepDeleted),
     companion,

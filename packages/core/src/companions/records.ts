@@ -14,6 +14,7 @@
  *   k/<key>/conflicts                                 this name has had a ledger of conflicts
  *   x/<version id>/<key>                              a user has removed this version under this name
  *   a/<key>/<incarnation>                             the application had no content for the name after this deletion
+ *   o/<key>/<incarnation>                             the call that made this deletion has returned without removing the row
  *   m/<key>/<incarnation>/<move id>                   this move from another space has created the incarnation
  */
 import type { DocumentKey, Incarnation } from "@yarrow/protocol";
@@ -99,6 +100,10 @@ export function removedRecord(name: string, id: string): string {
 
 export function absentRecord(deletion: NamedIncarnation): string {
   return `${RESERVED_PREFIX}a/${pathOf(deletion)}`;
+}
+
+export function owedRecord(deletion: NamedIncarnation): string {
+  return `${RESERVED_PREFIX}o/${pathOf(deletion)}`;
 }
 
 export function movedRecord(target: NamedIncarnation, move: string): string {

@@ -5,11 +5,14 @@
  * a crash.
  */
 import { ERASURE_STEP, isAlive, lastErasure, YarrowError } from "@yarrow/protocol";
-import { checkName, decodeFence, StoreFullError } from "@yarrow/replica";
+import { checkName, StoreFullError } from "@yarrow/replica";
 import type { DocumentRow, Fact } from "@yarrow/replica";
 import { sleep } from "../base/background.ts";
 import { performance } from "../base/performance.ts";
+import { fenceOf } from "../companions/records.ts";
 import type { NamedIncarnation } from "../companions/records.ts";
+import { NO_EVIDENCE, withAbsence } from "../companions/row-marks.ts";
+import type { RowEvidence } from "../companions/row-marks.ts";
 import type { NameQueue } from "../engine/name-queue.ts";
 import { CompanionEraser } from "./companion-eraser.ts";
 import { checkTimeout } from "./fresh-reads.ts";
@@ -110,8 +113,8 @@ export class Erasures {
    * Resolves when the rows of the document, its versions, authors and files are deleted. Errors:
    * YARROW_DOCUMENT_NOT_FOUND, and those of a deletion.
    */
-  async erase(name: string, expects?: string): Promise<ErasedState> {
-    const was = await this.#eraseDocument(name, expects);
+  async erase(name: string, expects?: string, evidence: RowEvidence = NO_EVIDENCE): Promise<ErasedState> {
+    const was = await this.#eraseDocument(name, expects, evidence);
     await this.#companions.handle(name);
     const { former } = await this.reach(name);
     if (former.length > 0) await this.#parts.settle(former.map((place) => place.name));
@@ -151,8 +154,9 @@ export class Erasures {
     const { store } = this.#parts;
     await store.syncs.synced();
     this.#closing.signal.throwIfAborted();
-    const { incarnation = 0, fence } = store.readDocument(name) ?? {};
-    return incarnation === 0 ? undefined : { incarnation, fence: [...((fence && decodeFence(fence)) ?? [])] };
+    const row = store.readDocument(name);
+    if (row === undefined || row.incarnation === 0) return undefined;
+    return { incarnation: row.incarnation, fence: withAbsence(store, row, fenceOf(row)) };
   }
 
   /** Applies an erasure that another cluster has made, as replication would. Errors: those of a deletion. */
@@ -160,7 +164,7 @@ export class Erasures {
     await this.#parts.writer.merge({ name, incarnation, fence }, { by: "peer", copies: 0, timeoutMs: WIPED_MS });
   }
 
-  async #eraseDocument(name: string, expects?: string): Promise<ErasedState> {
+  async #eraseDocument(name: string, expects: string | undefined, evidence: RowEvidence): Promise<ErasedState> {
     checkName(name);
     const { store, writer, assertMayDelete } = this.#parts;
     assertMayDelete(name);
@@ -184,7 +188,8 @@ export class Erasures {
       this.#wipe();
       return "erased";
     }
-    await writer.delete({ by: "peer", name, expects, forGood: true, records });
+    const { marks, records: aboutRow } = evidence(lastErasure(incarnation) + ERASURE_STEP);
+    await writer.delete({ by: "peer", name, expects, forGood: true, marks, records: [...records, ...aboutRow] });
     return isAlive(incarnation) ? "alive" : "deleted";
   }
 

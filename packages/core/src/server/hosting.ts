@@ -52,6 +52,8 @@ export interface PeerBackend extends Backend {
   readonly firstStored: (prefix: string) => string | undefined;
   /** This and `finishErasure` also accept hidden names. */
   readonly erasures: Pick<Erasures, "erase" | "read" | "adopt">;
+  /** With the `load` hook: an erasure that also covers a name that was never loaded, and settles the row. */
+  readonly eraseWithRow: ((name: string, expects?: string) => ReturnType<Erasures["erase"]>) | undefined;
   /** Waits until an erased document has left the files and the archive. */
   readonly finishErasure: (name: string, options: EraseOptions) => Promise<Omit<EraseReport, "was">>;
   /** Call after changing `Hosting.names`. Ends all access to hidden documents, and updates the query index. */

@@ -11,7 +11,7 @@ import type { Peer } from "../api/peer.ts";
 import type { LogLine } from "../base/log.ts";
 import type { PeerBackend } from "../server/hosting.ts";
 
-type Side = Pick<PeerBackend, "erasures" | "finishErasure" | "peer">;
+type Side = Pick<PeerBackend, "erasures" | "eraseWithRow" | "finishErasure" | "peer">;
 type EraseOptions = NonNullable<Parameters<Peer["erase"]>[1]>;
 
 /** Returns undefined, and does nothing, if there is no old copy. Errors: those of `Peer.erase`. */
@@ -27,7 +27,8 @@ export async function eraseWithOldCopy(
   const isOnlyOld = (await space.erasures.read(name)) === undefined && !options.expects && space.peer.role === "writer";
   const oldState = old.incarnation === lastErasure(old.incarnation) ? "erased" : "deleted";
   const oldWas = isAlive(old.incarnation) ? "alive" : oldState;
-  const was = isOnlyOld ? oldWas : await space.erasures.erase(name, options.expects);
+  const wasWithRow = await space.eraseWithRow?.(name, options.expects);
+  const was = wasWithRow ?? (isOnlyOld ? oldWas : await space.erasures.erase(name, options.expects));
   try {
     await carryErasure(name, space, root);
     await root.erasures.erase(name);

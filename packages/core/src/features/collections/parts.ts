@@ -3,6 +3,7 @@ import type { Replica } from "@yarrow/replica";
 import type { UserLimits } from "../../auth/user-limits.ts";
 import type { PeerConflicts } from "../conflicts/peer-conflicts.ts";
 import type { DocumentReader } from "../../documents/reader.ts";
+import type { EndDocument } from "../../companions/row-marks.ts";
 import type { Writer } from "../../documents/writer.ts";
 import type { TaskRunner } from "../../engine/tasks.ts";
 import type { StaleEditsPort } from "../../sessions/hand-over.ts";
@@ -24,6 +25,7 @@ export interface CollectionParts {
   /** Undefined if authentication is off. */
   readonly users: UserLimits | undefined;
   readonly assertMayDelete: (name: string) => void;
+  readonly end: EndDocument;
   /** After this, a read does not block on a disk sync. Errors: YARROW_PEER_CLOSED. */
   readonly synced: () => Promise<void>;
 }

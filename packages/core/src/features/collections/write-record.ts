@@ -298,7 +298,7 @@ class RecordWrite {
   }
 
   async #delete({ name, incarnation }: NamedIncarnation): Promise<WriteResult> {
-    const { store, writer, synced, assertMayDelete } = this.#parts;
+    const { store, writer, synced, assertMayDelete, end } = this.#parts;
     assertMayDelete(name);
     await synced();
     const living = readAlive(store, name);
@@ -309,7 +309,10 @@ class RecordWrite {
     });
     const fence = endingMarks(incarnation, "deleted", new Map(seen));
     const { by, signal } = this.#writer;
-    await writer.merge({ name, incarnation: incarnation + 1, fence }, { by, signal });
+    await end({ name }, (evidence) => {
+      const { marks, records } = evidence(incarnation + 1);
+      return writer.merge({ name, incarnation: incarnation + 1, fence: [...fence, ...marks], records }, { by, signal });
+    });
     return SAVED;
   }
 }

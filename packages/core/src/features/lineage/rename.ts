@@ -20,6 +20,7 @@ import { VERSIONS_BYTES_MAX, VERSIONS_MAX } from "../../base/limits.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import { begunRecord, fenceOf, renamedRecords } from "../../companions/records.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
+import type { RowEvidence } from "../../companions/row-marks.ts";
 import { versionSizes } from "../../companions/stored-version.ts";
 import { exists } from "../../documents/copy.ts";
 import type { CopyOptions, DocumentCopier } from "../../documents/copy.ts";
@@ -54,6 +55,7 @@ export async function rename(
   from: string,
   to: string,
   options: RenameOptions,
+  evidence: RowEvidence,
 ): Promise<CopyResult> {
   const { store, writer, copier, assertOpen } = parts;
   copier.check(from, to, options);
@@ -68,7 +70,9 @@ export async function rename(
     const seen = isAlive(here) || !isRetry ? await createTarget(parts, source, target, isRetry, options) : undefined;
     assertOpen();
     options.signal?.throwIfAborted();
-    await writer.delete({ ...source, by: "peer", ending: "renamed", seen, records: renamedRecords(source, target) });
+    const { marks, records: aboutRow } = evidence(source.incarnation + 1);
+    const records = [...renamedRecords(source, target), ...aboutRow];
+    await writer.delete({ ...source, by: "peer", ending: "renamed", seen, marks, records });
     await parts.recorder.flush();
     await parts.finisher.settle([from]);
     assertOpen();

@@ -19,6 +19,8 @@ import { sleep } from "../../base/background.ts";
 import { unlessAborted } from "../../base/unless-aborted.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import { absentRecord } from "../../companions/records.ts";
+import { isRowGone } from "../../companions/row-marks.ts";
+import type { RowEvidence } from "../../companions/row-marks.ts";
 import type { Operation } from "../../scopes/operations.ts";
 import { ARRIVED, HookCalls, isRefusal, loadFailure } from "./hook-calls.ts";
 import type { LoaderParts } from "./hook-calls.ts";
@@ -48,6 +50,8 @@ export class Loader {
   readonly #running = new Map<string, Running>();
   /** For each name whose load has just failed or been refused, resolves when it may be tried again. */
   readonly #pauses = new Map<string, Promise<unknown>>();
+  /** For each name that a call is about to delete, resolves when it has done so or failed. */
+  readonly #deletions = new Map<string, Promise<void>>();
   #poll: NodeJS.Timeout | undefined;
   #polledThrough: ArrivalSequence = 0;
   #closed: Error | undefined;
@@ -70,7 +74,17 @@ export class Loader {
     const incarnation = this.#incarnationOf(name);
     if (isAlive(incarnation) || isReservedName(name)) return false;
     if (incarnation === 0) return true;
-    return this.#parts.host.refusal() === undefined && this.#incarnationOf(absentRecord({ name, incarnation })) > 0;
+    const { host, store } = this.#parts;
+    return host.refusal() === undefined && store.syncs.peek(() => isRowGone(store, { name, incarnation }));
+  }
+
+  /** A deletion first reads the row. A write that is called meanwhile must not overtake it, and be deleted too. */
+  holdEdits(name: string, deletion: Promise<unknown>): void {
+    const release = (): void => {
+      if (this.#deletions.get(name) === ended) this.#deletions.delete(name);
+    };
+    const ended = deletion.then(release, release);
+    this.#deletions.set(name, ended);
   }
 
   /** Whether loads wait for the initial sync, in which case a client is better served by another peer. */
@@ -100,7 +114,12 @@ export class Loader {
    * Loads the documents that a method is about to use. Returns undefined if there is nothing to wait for, so that such
    * calls keep their order.
    */
-  loadFor(
+  loadFor(operation: Operation, args: readonly unknown[]): Promise<unknown> | undefined {
+    const deletion = operation.edits && this.#deletions.get(args[0] as string);
+    return deletion ? deletion.then(() => this.#loadFor(operation, args)) : this.#loadFor(operation, args);
+  }
+
+  #loadFor(
     { scope, skipsLoad, reloads, edits, hasTarget }: Operation,
     args: readonly unknown[],
   ): Promise<unknown> | undefined {
@@ -136,7 +155,11 @@ export class Loader {
    * next reader would load it. With the `store` hook, the same goes for a deleted name whose row may have returned.
    * Resolves to false if the name has been written.
    */
-  readonly deleteUnloaded = async (name: string, expects: string | undefined): Promise<boolean> => {
+  readonly deleteUnloaded = async (
+    name: string,
+    expects: string | undefined,
+    evidence: RowEvidence,
+  ): Promise<boolean> => {
     const isUnloaded = (): boolean => (this.#parts.hook.store ? this.isNeededToEdit(name) : this.isNeeded(name));
     // These preconditions need an existing document, so the caller is about to fail.
     if ((expects !== undefined && expects !== "") || !isUnloaded()) return false;
@@ -145,9 +168,11 @@ export class Loader {
     if (this.#closed !== undefined) throw this.#closed;
     if (!isUnloaded()) return false;
     const before = this.#incarnationOf(name);
+    const incarnation = before + 2;
+    const { marks, records } = evidence(incarnation);
     // The marks say that this peer has seen nothing, so the edits of a site that has loaded the document are kept.
-    const fence = endingMarks(before + 1, "deleted", new Map());
-    const isRecorded = await this.states.import({ name, incarnation: before + 2, fence, update: new Uint8Array() });
+    const fence = [...endingMarks(before + 1, "deleted", new Map()), ...marks];
+    const isRecorded = await this.states.import({ name, incarnation, fence, records, update: new Uint8Array() });
     return isRecorded && before === 0;
   };
 

@@ -3,6 +3,7 @@ import { YarrowError } from "@yarrow/protocol";
 import { checkName, endingMarks, moveMarks } from "@yarrow/replica";
 import type { WriteOptions } from "../../api/documents.ts";
 import type { FileInfo } from "../../api/files.ts";
+import type { RowEvidence } from "../../companions/row-marks.ts";
 import type { Acting } from "../../documents/actor.ts";
 import { readAlive } from "../../documents/reader.ts";
 import { fileNumber } from "../lineage/plan-late-files.ts";
@@ -14,6 +15,7 @@ export async function endMove(
   name: string,
   files: readonly Pick<FileInfo, "id" | "sha256">[],
   { by, expects }: Acting<Pick<WriteOptions, "expects">>,
+  evidence: RowEvidence,
 ): Promise<boolean> {
   checkName(name);
   if (!isFileList(files) || expects === undefined || expects === "*") {
@@ -29,11 +31,14 @@ export async function endMove(
   const source = readAlive(store, name);
   if (source === undefined) return writer.delete({ name, by, expects, ending: "deleted" });
   const { incarnation } = source.row;
+  const { marks, records } = evidence(incarnation + 1);
   const fence = [
+    ...marks,
     ...endingMarks(incarnation, "deleted", source.clocks),
     ...moveMarks(incarnation, source.deletes, files.map(fileNumber)),
   ];
-  const { outcome } = await writer.merge({ name, incarnation: incarnation + 1, fence, expects }, { by, copies: 0 });
+  const deletion = { name, incarnation: incarnation + 1, fence, records, expects };
+  const { outcome } = await writer.merge(deletion, { by, copies: 0 });
   return outcome === "merged";
 }
 

@@ -28,8 +28,8 @@ export interface WriteParts {
   readonly show: Show;
   /** Throws unless the peer is open and serves the name. */
   readonly enter: (name: string) => void;
-  /** Resolves to whether the document existed. */
-  readonly delete: (name: string, by: UserActor) => Promise<boolean>;
+  /** Resolves to whether the document existed. `bulk` is the same for all deletions of one call. */
+  readonly delete: (name: string, by: UserActor, bulk: object) => Promise<boolean>;
 }
 
 interface WriteRequest extends Omit<WriteOptions, "expects"> {
@@ -89,7 +89,7 @@ export async function writeEach(
       const lane = String(index % RECORDS_ASKING_MAX);
       if (patch === undefined) {
         const by = await asking.hold(lane, undefined, () => admitDeletion(name, request, signal));
-        return { name, changed: await parts.delete(name, by) };
+        return { name, changed: await parts.delete(name, by, names) };
       }
       const by = await asking.hold(lane, undefined, () => admit(parts, name, request, signal));
       const principal = by.user || request.principal;

@@ -6,25 +6,28 @@ import type { ResetResult } from "../../api/load.ts";
 import { NameLocks } from "../../base/name-locks.ts";
 import { performance } from "../../base/performance.ts";
 import { unlessAborted } from "../../base/unless-aborted.ts";
+import type { DeletingCall, RowEvidence } from "../../companions/row-marks.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import { TIMER_MS_MAX } from "../../engine/loop.ts";
 import type { TaskRunner } from "../../engine/tasks.ts";
 import { CONSUMER_FLUSH_MS } from "../consumers/consumer-limits.ts";
 import { isRefusal } from "../loading/hook-calls.ts";
 import type { LoadHook, Storing } from "../loading/hook-calls.ts";
-import type { Loading } from "../loading/reloader.ts";
+import type { Loader } from "../loading/loader.ts";
+import { DeletingCalls } from "./deleting-calls.ts";
 import { RowKeeper } from "./row-keeper.ts";
 import type { RowKeeperParts } from "./row-keeper.ts";
 import { RowMemory } from "./row-memory.ts";
 import { RowWriter, notStored } from "./row-writer.ts";
 import type { RowWriterParts } from "./row-writer.ts";
+import { watchOf } from "./silence-watch.ts";
 
 export interface PeerRowsParts
   extends
     Pick<RowKeeperParts, "store" | "writer" | "versions" | "onBehind" | "closing">,
     Omit<RowWriterParts, "hook" | "memory"> {
   readonly hook: LoadHook;
-  readonly loading: Loading;
+  readonly loading: Loader;
   readonly tasks: TaskRunner;
   readonly replica: Pick<Replica, "notYet" | "status">;
   readonly clock: () => number;
@@ -35,6 +38,7 @@ export interface PeerRowsParts
 export class PeerRows {
   readonly #parts: PeerRowsParts;
   readonly #keeper: RowKeeper;
+  readonly #deletions: DeletingCalls;
   readonly #roleChanges = new NameLocks();
   #consumer: Consumer | undefined;
 
@@ -44,7 +48,7 @@ export class PeerRows {
     const memory = new RowMemory(store, writer);
     const hook = parts.hook.store;
     const rows = hook && new RowWriter({ ...parts, hook, memory });
-    this.#keeper = new RowKeeper({
+    const shared: RowKeeperParts = {
       ...parts,
       calls: loading.calls,
       states: loading.states,
@@ -54,6 +58,13 @@ export class PeerRows {
       run: parts.tasks.of("rows"),
       rows: () => (this.#obstacle() === undefined ? rows : undefined),
       incarnationOf: (name) => store.syncs.peek(() => incarnationOf(store, name)),
+    };
+    this.#keeper = new RowKeeper(shared);
+    this.#deletions = new DeletingCalls({
+      ...shared,
+      keeper: this.#keeper,
+      watch: watchOf(parts.hook),
+      holdEdits: (name, deletion) => loading.holdEdits(name, deletion),
     });
   }
 
@@ -86,6 +97,11 @@ export class PeerRows {
     );
   }
 
+  /** See `EndDocument`. Returns undefined, and does nothing, if this peer does not store. */
+  end<T>(call: DeletingCall, work: (evidence: RowEvidence) => Promise<T>): Promise<T> | undefined {
+    return this.storing && this.#deletions.end(call, work);
+  }
+
   /** See `Peer.reset`. */
   async reset(name: string, { timeoutMs = CONSUMER_FLUSH_MS, signal }: FlushOptions = {}): Promise<ResetResult> {
     this.#check(name, timeoutMs);
@@ -93,12 +109,14 @@ export class PeerRows {
   }
 
   /** A refused row is no failure. The peer keeps the edits, and stores them when the document is next opened. */
-  readonly #handle: ConsumeHandler = ({ name, editors, loaded }, { signal }) =>
-    this.#keeper.store(name, { editors, loaded, signal }).catch((error: unknown) => {
+  readonly #handle: ConsumeHandler = async ({ name, editors, loaded }, { signal }) => {
+    await this.#deletions.finished(name);
+    await this.#keeper.store(name, { editors, loaded, signal }).catch((error: unknown) => {
       if (!isRefusal(error)) throw error;
       const message = "a document is not stored, because the application refuses its row";
       this.#parts.log({ level: "warn", message, fields: { name, refusal: error.message } });
     });
+  };
 
   /** An isolated copy is often a restored backup, which must not write to the production database. */
   #obstacle(): string | undefined {

@@ -4,22 +4,25 @@
  * Invariants
  * 1. Once a peer has seen the row without content, it records that for the cluster, and the deletion is not repeated. A
  *    row that has content afterwards has returned.
- * 2. The exception is erased content that this process stored over an empty row before it heard of the erasure.
+ * 2. `ended-rows.ts` judges every row that is read, before `store` gets its revision.
  * 3. The row of a renamed document goes only after the new name is stored, with everything that the old row had.
  */
 import { COPIES_MAX, YarrowError, isAlive, lastErasure } from "@yarrow/protocol";
-import type { Incarnation } from "@yarrow/protocol";
 import { endingOf } from "@yarrow/replica";
+import type { StoreDeletion } from "../../api/load.ts";
 import { absentRecord, fenceOf } from "../../companions/records.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
+import { isAbsenceRecorded, isRowGone, lastDeletion } from "../../companions/row-marks.ts";
 import { LineageReader } from "../lineage/destinations.ts";
 import { isRefusal } from "../loading/hook-calls.ts";
 import { ABSENCE_ROUND_MS, STORE_TRIES_MAX } from "../loading/load-limits.ts";
 import type { FilledRow, Row } from "../loading/row.ts";
-import { hashRevision } from "./row-memory.ts";
+import { fateOf, isLateStore, owesDeletion } from "./ended-rows.ts";
 import type { Attempt, Occasion, RowParts } from "./row-parts.ts";
 import { notStored } from "./row-writer.ts";
 import type { RowWriter } from "./row-writer.ts";
+
+export { isLateStore, owesDeletion };
 
 export interface Deletion extends Occasion {
   readonly rows: RowWriter;
@@ -27,22 +30,11 @@ export interface Deletion extends Occasion {
   readonly storeRenamed: (to: string, row: FilledRow | undefined) => Promise<void>;
 }
 
-/** Whether the application may still have the row from before the name's latest deletion. */
-export function owesDeletion({ incarnationOf }: RowParts, document: NamedIncarnation): boolean {
-  const incarnation = lastDeletion(document.incarnation);
-  return incarnation > 0 && incarnationOf(absentRecord({ name: document.name, incarnation })) === 0;
-}
-
-/** See invariant 2. Without a row: whether the row may be such a store. */
-export function isLateStore({ memory }: RowParts, { name, incarnation }: NamedIncarnation, row?: Row): boolean {
-  const last = memory.lastStore(name);
-  if (last?.beganEmpty !== true || last.incarnation > lastErasure(incarnation)) return false;
-  return row === undefined || (row.kind !== "empty" && hashRevision(row.revision) === last.revision);
-}
+const REMAINS = "its row remains after a deletion; remove the row, or call reset to take it";
 
 /** Records that the row from before the name's latest deletion is gone. */
 export async function recordAbsence(parts: RowParts, { name, incarnation }: NamedIncarnation): Promise<void> {
-  const endings = new Set([lastErasure(incarnation), lastDeletion(incarnation)]);
+  const endings = new Set([lastErasure(incarnation), lastDeletion({ name, incarnation }).incarnation]);
   const records = [...endings].flatMap((ended) => (ended > 0 ? absentRecord({ name, incarnation: ended }) : []));
   const missing = records.filter((record) => parts.incarnationOf(record) === 0);
   await Promise.all(
@@ -77,23 +69,30 @@ export async function removeRow(
   first: Row,
   deletion: Deletion,
 ): Promise<Attempt> {
-  const { name, incarnation } = document;
+  const { name } = document;
+  const { store, memory } = parts;
+  const last = memory.lastStore(name);
   let row: Row | undefined = first;
-  for (let tries = 0; tries < STORE_TRIES_MAX; tries++) {
-    for (const to of renamedTo(parts, document))
+  for (let tries = 0; row !== undefined; tries++) {
+    const fate = await fateOf(parts, document, row);
+    if (fate === "gone") break;
+    if (fate === "unknown" || tries === STORE_TRIES_MAX) throw notStored(name, REMAINS);
+    for (const to of renamedTo(parts, document, row))
       await deletion.storeRenamed(to, row.kind === "empty" ? undefined : row);
     const isLate = isLateStore(parts, document, row);
     // Another peer may have finished meanwhile, and the row may have returned since.
-    if (parts.incarnationOf(name) !== incarnation || !(isLate || owesDeletion(parts, document))) return "changed";
-    const type = isLate || owesErasure(parts, document) ? "document.erase" : "document.delete";
-    await deletion.rows.remove(name, row, type, deletion);
-    row = await parts.calls.read(name, deletion.signal).catch(unlessRefused);
-    if (row !== undefined && row.kind !== "empty") continue;
-    parts.memory.forget(name);
-    await recordAbsence(parts, document);
-    return "done";
+    if (!isLate && isAbsenceRecorded(store, lastDeletion(document))) return "changed";
+    if (hasMovedOn(parts, document, deletion)) return "changed";
+    const erasure = { name, incarnation: lastErasure(document.incarnation) };
+    const isErasure = isLate
+      ? memory.lastStore(name)!.incarnation < erasure.incarnation
+      : erasure.incarnation > 0 && !isAbsenceRecorded(store, erasure);
+    row = await removeOnce(parts, name, row, isErasure ? "document.erase" : "document.delete", deletion);
   }
-  throw notStored(name, "its row remains after a deletion; make store remove or clear it, or make load refuse it");
+  // A store that has finished meanwhile may be a late one, and that of a new document is still needed.
+  if (memory.lastStore(name) === last && last?.incarnation !== document.incarnation) memory.forget(name);
+  await recordAbsence(parts, document);
+  return "done";
 }
 
 export function unlessRefused(error: unknown): undefined {
@@ -101,22 +100,44 @@ export function unlessRefused(error: unknown): undefined {
   return undefined;
 }
 
-function owesErasure(parts: RowParts, { name, incarnation }: NamedIncarnation): boolean {
-  return owesDeletion(parts, { name, incarnation: lastErasure(incarnation) });
+/** Resolves to the row if it still has content. */
+async function removeOnce(
+  { calls, log }: RowParts,
+  name: string,
+  row: Row,
+  type: StoreDeletion["type"],
+  deletion: Deletion,
+): Promise<FilledRow | undefined> {
+  await deletion.rows.remove(name, row, type, deletion);
+  if (row.revision === undefined) return undefined;
+  let left: FilledRow | undefined;
+  try {
+    const after = await calls.read(name, deletion.signal).catch(unlessRefused);
+    left = after?.kind === "empty" ? undefined : after;
+    return left;
+  } finally {
+    if (left === undefined && deletion.isInCall?.() !== true) {
+      const message = "a row was removed late, after the call that deleted its document";
+      log({ level: "warn", message, fields: { name, revision: row.revision } });
+    }
+  }
 }
 
-function lastDeletion(incarnation: Incarnation): Incarnation {
-  return isAlive(incarnation) ? incarnation - 1 : incarnation;
+/** A deleting call must finish even if a tab has already begun a new document, which cannot have been stored yet. */
+function hasMovedOn({ incarnationOf }: RowParts, document: NamedIncarnation, { isInCall }: Occasion): boolean {
+  const present = incarnationOf(document.name);
+  return isInCall?.() === true ? present > lastDeletion(document).incarnation + 1 : present !== document.incarnation;
 }
 
 /** The living names to which the row's documents have moved. Several may have ended since the row was last seen. */
-function renamedTo(parts: RowParts, { name, incarnation }: NamedIncarnation): string[] {
-  const { store } = parts;
-  const last = lastDeletion(incarnation) - 1;
+function renamedTo({ store }: RowParts, { name, incarnation }: NamedIncarnation, row: Row): string[] {
+  // A mirror has a row although the rename saw none.
+  const isSettled = row.revision === undefined ? isAbsenceRecorded : isRowGone;
+  const last = lastDeletion({ name, incarnation }).incarnation - 1;
   const reader = new LineageReader(store);
   const renamed = new Set(reader.renamedIncarnations(name).filter((one) => one > lastErasure(incarnation)));
   if (endingOf(fenceOf(store.readDocument(name)), last) === "renamed") renamed.add(last);
-  const owed = [...renamed].filter((one) => one <= last && owesDeletion(parts, { name, incarnation: one + 1 }));
+  const owed = [...renamed].filter((one) => one <= last && !isSettled(store, { name, incarnation: one + 1 }));
   // The row belongs to the first of them.
   if (owed.length === 0) return [];
   const source = { name, incarnation: Math.min(...owed) };

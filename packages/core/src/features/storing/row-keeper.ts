@@ -11,15 +11,17 @@ import type { DocumentRow } from "@yarrow/replica";
 import type { ResetResult } from "../../api/load.ts";
 import { atMost } from "../../base/at-most.ts";
 import { messageOf } from "../../base/error-message.ts";
+import type { NamedIncarnation } from "../../companions/records.ts";
+import { isAbsenceRecorded, lastDeletion } from "../../companions/row-marks.ts";
+import { isRefusal } from "../loading/hook-calls.ts";
 import type { FirstLoad, Storing } from "../loading/hook-calls.ts";
 import { RELOAD_WAIT_MS, STORE_TRIES_MAX } from "../loading/load-limits.ts";
 import { withWaiting } from "../loading/loaded-update.ts";
 import type { FilledRow, Row } from "../loading/row.ts";
 import { UNMERGED_LABEL } from "../loading/template-check.ts";
-import { isLateStore, owesDeletion, recordAbsence, removeRow, spreadAbsence, unlessRefused } from "./row-deletions.ts";
+import { isLateStore } from "./ended-rows.ts";
+import { recordAbsence, removeRow, spreadAbsence, unlessRefused } from "./row-deletions.ts";
 import { judgeRow } from "./row-judge.ts";
-import type { Verdict } from "./row-judge.ts";
-import { hashRevision } from "./row-memory.ts";
 import type { Attempt, Occasion, RowParts } from "./row-parts.ts";
 import { applyRow, keepRow, noContent } from "./row-rewrites.ts";
 import { notStored } from "./row-writer.ts";
@@ -36,6 +38,9 @@ interface Store extends Occasion {
   /** The renamed documents whose rows wait for this store. Two documents that swap their names wait for each other. */
   readonly waiting?: readonly string[];
 }
+
+/** How a row may have all of its document: as a Yjs state that a peer or another server has stored, or as equal content. */
+type Likeness = "own state" | "state" | "content";
 
 const UNCERTAIN_LABEL = "The application's row before the first store";
 const RENAMED_LABEL = "The application's row under the document's former name";
@@ -63,7 +68,7 @@ export class RowKeeper implements Storing {
     await this.store(name, { editors: [], signal });
     const after = memory.lastStore(name);
     // The row may have been empty after an erasure elsewhere. The group repeats that only if it knows of this store.
-    if (after !== before && after?.beganEmpty === true) onBehind(name);
+    if (after !== before && after !== undefined && after.beganOn !== "content") onBehind(name);
     await spreadAbsence(this.#parts, name, signal);
   }
 
@@ -100,11 +105,11 @@ export class RowKeeper implements Storing {
     if (written === "changed" && !isLastTry) return false;
     const document = { name, incarnation };
     if (typeof written === "object") {
-      if (await create()) await rows.remember(document, row, written.revision);
+      if (await create()) await memory.replaced(document, row, written.revision, row.state.update);
       return true;
     }
     const content = await run("hashContent", name, row.state.update);
-    if (await create()) await memory.loaded(document, hashRevision(row.revision), content);
+    if (await create()) await memory.loaded(document, row, content, row.state.update);
     return true;
   }
 
@@ -135,7 +140,11 @@ export class RowKeeper implements Storing {
 
   /** Undefined if the document has been deleted or created meanwhile. */
   async #read({ name, incarnation }: DocumentRow, signal: AbortSignal): Promise<Row | undefined> {
-    const row = await this.#parts.calls.read(name, signal);
+    const row = await this.#parts.calls.read(name, signal).catch(async (error: unknown) => {
+      // A tab can use a deleted name again before the deletion is settled.
+      if (isRefusal(error)) await recordAbsence(this.#parts, { name, incarnation });
+      throw error;
+    });
     await this.#parts.store.syncs.synced();
     this.#parts.closing.throwIfAborted();
     return this.#parts.incarnationOf(name) === incarnation ? row : undefined;
@@ -155,10 +164,9 @@ export class RowKeeper implements Storing {
 
   async #storeDeletion(document: DocumentRow, occasion: Store): Promise<Attempt> {
     const parts = this.#parts;
-    if (!owesDeletion(parts, document) && !isLateStore(parts, document)) return "done";
+    if (isAbsenceRecorded(parts.store, document) && !isLateStore(parts, document)) return "done";
     const row = await parts.calls.read(document.name, occasion.signal).catch(unlessRefused);
-    if (row !== undefined && (owesDeletion(parts, document) || isLateStore(parts, document, row)))
-      return this.#remove(document, row, occasion);
+    if (row !== undefined) return this.remove(document, row, occasion);
     parts.memory.forget(document.name);
     await recordAbsence(parts, document);
     return "done";
@@ -173,7 +181,7 @@ export class RowKeeper implements Storing {
     const verdict = await judgeRow(this.#parts, document, row);
     switch (verdict.kind) {
       case "ended":
-        await this.#remove(document, row, occasion);
+        await this.remove(document, row, occasion);
         return "changed";
       case "erased":
         throw notStored(name, "its row has content that was erased; clear the row, or call reset to take it");
@@ -183,13 +191,13 @@ export class RowKeeper implements Storing {
           "load returns the revision of the last store without its Yjs bytes; save and return them",
         );
       case "same": {
-        const isMerged = await this.#merge(document, row, verdict, occasion);
-        // The hook may derive other columns, so it must also see a state that another server has stored.
-        return this.#write(document, row, occasion, isMerged && verdict.isOwn && !verdict.isBehind);
+        const isMerged = await this.#merge(document, row, occasion);
+        if (!isMerged || verdict.isBehind) return this.#write(document, row, occasion);
+        return this.#write(document, row, occasion, verdict.isOwn ? "own state" : "state");
       }
       case "unchanged":
         if (!verdict.isCertain) await keepRow(this.#parts, name, row, UNCERTAIN_LABEL, occasion);
-        return this.#write(document, row, occasion);
+        return this.#write(document, row, occasion, "content");
       case "rewritten":
         return this.#rewrite(document, row, occasion);
     }
@@ -200,7 +208,7 @@ export class RowKeeper implements Storing {
     const verdict = await judgeRow(this.#parts, document, row);
     if (verdict.kind === "rewritten") return this.#rewrite(document, row, occasion);
     if (verdict.kind !== "same") return "behind";
-    const isMerged = await this.#merge(document, row, verdict, occasion);
+    const isMerged = await this.#merge(document, row, occasion);
     if (!isMerged || verdict.isBehind) return "behind";
     // Only a worker can tell whether the row lacks deletions, and the user need not wait for that.
     this.#parts.run("capture", document.name, row.state.update).then(
@@ -214,29 +222,43 @@ export class RowKeeper implements Storing {
   async #merge(
     document: DocumentRow,
     row: FilledRow,
-    { isOwn }: Pick<Extract<Verdict, { kind: "same" }>, "isOwn">,
     occasion: Occasion,
+    owner: NamedIncarnation = document,
   ): Promise<boolean> {
-    const outcome = await this.#parts.merger.merge(document, row.state, occasion.signal, isOwn);
+    const { merger, memory } = this.#parts;
+    // After a store, `load` must return the document's own bytes, so they are no template.
+    const outcome = await merger.merge(document, row.state, occasion.signal, memory.hasStored(owner));
     if (outcome === "doubtful") await keepRow(this.#parts, document.name, row, UNMERGED_LABEL, occasion);
     return outcome === "known" || outcome === "merged";
   }
 
-  /** With `mayBeCurrent`, a row that has the whole document is left alone, unless there are editors to report. */
-  async #write(document: DocumentRow, row: Row, occasion: Occasion, mayBeCurrent = false): Promise<Attempt> {
-    const { run, incarnationOf } = this.#parts;
+  async #write(document: DocumentRow, row: Row, occasion: Occasion, likeness?: Likeness): Promise<Attempt> {
+    const { run, memory, incarnationOf } = this.#parts;
     const { name, incarnation } = document;
-    const isCompared = mayBeCurrent && row.kind === "yjs" && occasion.editors.length === 0;
-    const captured = await run("capture", name, isCompared ? row.state.update : undefined).catch((error: unknown) => {
+    const compared = likeness && row.kind !== "empty" && occasion.editors.length === 0 ? row.state : undefined;
+    const state = likeness === "content" ? undefined : compared?.update;
+    const captured = await run("capture", name, state).catch((error: unknown) => {
       if (incarnationOf(name) === incarnation) throw error;
     });
-    if (captured === undefined || incarnationOf(name) !== incarnation) return "changed";
+    if (captured === undefined) return "changed";
+    const update = captured.update ?? withWaiting(compared!);
+    const hasEverything =
+      likeness === "content" && compared !== undefined
+        ? await this.#haveEqualContent(name, compared.update, update)
+        : captured.update === undefined;
+    if (incarnationOf(name) !== incarnation) return "changed";
     const rows = this.#rows(name);
-    if (captured.update === undefined) return "done";
-    const revision = await rows.write(name, row, captured.update, occasion);
+    // The hook may derive other columns, so it must also see a state that another server has stored.
+    if (hasEverything && likeness === "own state") return "done";
+    const revision = await rows.write(name, row, update, { ...occasion, loaded: hasEverything || occasion.loaded });
     if (revision === undefined) return "changed";
-    await rows.remember(document, row, revision);
+    await memory.replaced(document, row, revision);
     return "done";
+  }
+
+  async #haveEqualContent(name: string, ...states: [Uint8Array, Uint8Array]): Promise<boolean> {
+    const [one, other] = await Promise.all(states.map((state) => this.#parts.run("hashContent", name, state)));
+    return one === other;
   }
 
   async #rewrite(document: DocumentRow, row: FilledRow, occasion: Occasion): Promise<Attempt> {
@@ -252,10 +274,11 @@ export class RowKeeper implements Storing {
     return "done";
   }
 
-  #remove(document: DocumentRow, row: Row, occasion: Store): Promise<Attempt> {
+  /** Settles the latest deletion of a name, whose row has just been read. Errors: those of `removeRow`. */
+  remove(document: NamedIncarnation, row: Row, occasion: Store): Promise<Attempt> {
     const waiting = [...(occasion.waiting ?? []), document.name];
     const storeRenamed = async (to: string, old: FilledRow | undefined): Promise<void> => {
-      if (old !== undefined) await this.#carry(to, old, occasion);
+      if (old !== undefined) await this.#carry(document, to, old, occasion);
       if (waiting.includes(to)) return;
       await this.store(to, { editors: [], signal: occasion.signal, waiting }).catch((error: unknown) => {
         throw notStored(
@@ -269,13 +292,14 @@ export class RowKeeper implements Storing {
   }
 
   /** Gives a renamed document what its old row has. That row cannot win, because it is from before a deletion. */
-  async #carry(to: string, row: FilledRow, occasion: Occasion): Promise<void> {
+  async #carry(from: NamedIncarnation, to: string, row: FilledRow, occasion: Occasion): Promise<void> {
     const document = this.#parts.store.readDocument(to)!;
     const { isCovered, hasRivalItems } = await this.#parts.run("examine", to, row.state.update, "");
     if (isCovered) return;
     const isSame =
       row.kind === "yjs" && !hasRivalItems && this.#parts.merger.compare(document, row.state).isSameDocument;
-    if (isSame) await this.#merge(document, row, { isOwn: false }, occasion);
+    const owner = { name: from.name, incarnation: lastDeletion(from).incarnation - 1 };
+    if (isSame) await this.#merge(document, row, occasion, owner);
     else await keepRow(this.#parts, to, row, RENAMED_LABEL, occasion);
   }
 }

@@ -5,7 +5,9 @@
  * Each process writes one entry under a client id of its own, and so need not read the companion for every store. Its
  * first stored revision removes the entries that it finds, which are older.
  */
+import { toHex } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
+import { pastRecord } from "@yarrow/replica";
 import type { Store } from "@yarrow/replica";
 import * as Y from "yjs";
 import type { Revision } from "../../api/load.ts";
@@ -18,17 +20,26 @@ import { EMPTY_STATE } from "../../documents/writer.ts";
 import type { Writer } from "../../documents/writer.ts";
 import { shortHash } from "../consumers/event.ts";
 import { LOAD_TIMEOUT_MS, ROWS_REMEMBERED_MAX } from "../loading/load-limits.ts";
+import type { Row } from "../loading/row.ts";
 
-export type Entry =
-  | { readonly kind: "stored"; readonly revision: string }
-  | { readonly kind: "loaded"; readonly revision: string; readonly content: string };
+/** Entries of 0.11.0 have neither `id` nor `unedited`. */
+export type Entry = (
+  | { readonly kind: "stored"; readonly revision: string; readonly id?: number }
+  | { readonly kind: "loaded"; readonly revision: string; readonly content: string }
+) & {
+  /** The document's fingerprint as the latest load or rewrite left it. */
+  readonly unedited?: string | undefined;
+};
 
 /** This process's latest store of a document. */
 export interface LastStore {
   readonly incarnation: Incarnation;
   readonly revision: string;
-  /** The stores that led to this revision began on a row without content. */
-  readonly beganEmpty: boolean;
+  /** Random, because revisions can repeat. */
+  readonly id: number;
+  readonly beganEmpty?: undefined;
+  /** The row on which the stores that led to this revision began. An answer without a revision is `nothing`. */
+  readonly beganOn: "nothing" | "blank" | "content";
 }
 
 interface Own {
@@ -46,9 +57,7 @@ export function hashRevision(revision: Revision | undefined): string {
 }
 
 export function readEntries(store: Store, document: NamedIncarnation): Entry[] {
-  const values = loadCompanion(store, document)?.getMap<string>(ROOT).values() ?? [];
-  const entries = Array.from(values, (json) => JSON.parse(json) as Entry & { readonly incarnation: Incarnation });
-  return entries.filter(({ incarnation }) => incarnation === document.incarnation);
+  return entriesIn(loadCompanion(store, document), document);
 }
 
 export class RowMemory {
@@ -70,16 +79,39 @@ export class RowMemory {
     this.#own.delete(name);
   }
 
-  async stored(name: string, last: LastStore): Promise<void> {
-    const document = { name, incarnation: last.incarnation };
-    const own = this.#ownOf(document);
-    own.last = last;
-    own.doc.getMap(ROOT).clear();
-    await this.#write(document, own, { kind: "stored", revision: last.revision });
+  /** Only `RowWriter.remember` refers to it, which has no callers. */
+  declare readonly stored: (name: string, last: object) => Promise<void>;
+
+  hasStored(document: NamedIncarnation): boolean {
+    if (this.lastStore(document.name)?.incarnation === document.incarnation) return true;
+    return readEntries(this.#store, document).some(({ kind }) => kind === "stored");
   }
 
-  async loaded(document: NamedIncarnation, revision: string, content: string): Promise<void> {
-    await this.#write(document, this.#ownOf(document), { kind: "loaded", revision, content });
+  /** Whether a state of the document has no edit since a load or a rewrite. False if that is not known. */
+  isUnedited(document: NamedIncarnation, fingerprint: string): boolean {
+    return readEntries(this.#store, document).some(({ unedited }) => unedited === fingerprint);
+  }
+
+  /** Call it after `store` has replaced `row`. `taken` is the document's state if all its content is from the row. */
+  async replaced(document: NamedIncarnation, row: Row, stored: Revision, taken?: Uint8Array): Promise<void> {
+    const beganOn = beginningOf(row, this.lastStore(document.name));
+    const own = this.#ownOf(document);
+    const unedited = this.#fingerprintOf(taken) ?? entriesIn(own.doc, document).at(-1)?.unedited;
+    const revision = hashRevision(stored);
+    const id = randomClientId();
+    own.last = { incarnation: document.incarnation, revision, id, beganOn };
+    own.doc.getMap(ROOT).clear();
+    await this.#write(document, own, { kind: "stored", revision, id, unedited });
+  }
+
+  /** For a row that the document has taken without a store. `content` is its hash. */
+  async loaded(document: NamedIncarnation, row: Row, content: string, taken: Uint8Array | undefined): Promise<void> {
+    const entry = { revision: hashRevision(row.revision), content, unedited: this.#fingerprintOf(taken) };
+    await this.#write(document, this.#ownOf(document), { kind: "loaded", ...entry });
+  }
+
+  #fingerprintOf(state: Uint8Array | undefined): string | undefined {
+    return state && toHex(pastRecord({ parts: [state] }, this.#store.readClusterId()!).fingerprint);
   }
 
   #ownOf(document: NamedIncarnation): Own {
@@ -105,6 +137,17 @@ export class RowMemory {
       throw error;
     }
   }
+}
+
+function beginningOf(row: Row, last: LastStore | undefined): LastStore["beganOn"] {
+  if (row.kind === "empty") return row.revision === undefined ? "nothing" : "blank";
+  return last?.revision === hashRevision(row.revision) ? last.beganOn : "content";
+}
+
+function entriesIn(companion: Y.Doc | undefined, document: NamedIncarnation): Entry[] {
+  const values = companion?.getMap<string>(ROOT).values() ?? [];
+  const entries = Array.from(values, (json) => JSON.parse(json) as Entry & { readonly incarnation: Incarnation });
+  return entries.filter(({ incarnation }) => incarnation === document.incarnation);
 }
 
 function nameOf({ name, incarnation }: NamedIncarnation): string {

@@ -28,6 +28,8 @@ export interface RowParts extends Loading {
 export interface Occasion {
   readonly editors: readonly string[];
   readonly loaded?: true | undefined;
+  /** Whether the call that has deleted the document is waiting for this work. */
+  readonly isInCall?: () => boolean;
   readonly signal: AbortSignal;
 }
 

@@ -6,7 +6,7 @@
  * 2. The edit is applied only after the application has stored its result over the revision that was read.
  * 3. Edits that arrive meanwhile are concurrent with it, so they are merged, or listed as conflicts.
  */
-import { DOCUMENT_BYTES_MAX, YarrowError, isAlive } from "@yarrow/protocol";
+import { DOCUMENT_BYTES_MAX, YarrowError, isAlive, toHex } from "@yarrow/protocol";
 import type { ResetResult } from "../../api/load.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
 import { withWaiting } from "../loading/loaded-update.ts";
@@ -24,7 +24,7 @@ export async function applyRow(
   row: FilledRow,
   occasion: Occasion,
 ): Promise<ResetResult | "changed" | "empty"> {
-  const { writer, versions } = parts;
+  const { writer, versions, memory, store } = parts;
   const prepared = await parts.run("prepareRewrite", name, row.state.update, row.kind);
   if (prepared.incarnation !== incarnation) return "changed";
   if (prepared.edit === undefined && !isAlive(incarnation)) return "empty";
@@ -41,7 +41,10 @@ export async function applyRow(
   if (edit && (await writer.submit(name, { ...edit, isTrial: true }, local)).state !== "saved") return "changed";
 
   occasion.signal.throwIfAborted();
-  const version = prepared.version && (await versions.keep(name, prepared.version, REPLACED_LABEL, occasion.signal));
+  const fingerprint = prepared.version?.fingerprint ?? toHex(store.readDocument(name)!.fingerprint);
+  const isUnedited = !isAlive(incarnation) || memory.isUnedited({ name, incarnation }, fingerprint);
+  const replaced = prepared.version && { ...prepared.version, expendable: isUnedited || undefined };
+  const version = replaced && (await versions.keep(name, replaced, REPLACED_LABEL, occasion.signal));
   if (row.state.waiting !== undefined && isAlive(incarnation)) await keepRow(parts, name, row, GAP_LABEL, occasion);
   await recordAbsence(parts, { name, incarnation });
 
@@ -51,7 +54,11 @@ export async function applyRow(
   const revision = await rows?.write(name, row, prepared.result, { ...occasion, loaded });
   if (rows !== undefined && revision === undefined) return "changed";
   if (edit && (await writer.submit(name, edit, local)).state !== "saved") return "changed";
-  await rows?.remember({ name, incarnation: isAlive(incarnation) ? incarnation : incarnation + 1 }, row, revision);
+  const living = { name, incarnation: isAlive(incarnation) ? incarnation : incarnation + 1 };
+  // Edits that an equal row has too are in no version yet, so they still count.
+  const taken = isUnedited || version !== undefined ? prepared.result : undefined;
+  if (revision !== undefined) await memory.replaced(living, row, revision, taken);
+  else if (edit) await memory.loaded(living, row, await parts.run("hashContent", name, row.state.update), taken);
   if (row.state.waiting !== undefined && !isAlive(incarnation)) await keepRow(parts, name, row, GAP_LABEL, occasion);
   return { changed: !prepared.isEqual || !isAlive(incarnation), version };
 }

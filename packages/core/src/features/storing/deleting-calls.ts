@@ -1,0 +1,143 @@
+/**
+ * Settles the row within a call that deletes, erases or renames a document: it reads the row, commits the deletion with
+ * what it saw, and has the row removed. `ended-rows.ts` says what the peers conclude from that.
+ *
+ * The database never makes the call fail. Whatever the call leaves undone, the consumer group does later, and reports.
+ */
+import { isAlive } from "@yarrow/protocol";
+import { checkName } from "@yarrow/replica";
+import { NameLocks } from "../../base/name-locks.ts";
+import { Slots } from "../../base/shared-slots.ts";
+import { absentRecord, fenceOf, owedRecord } from "../../companions/records.ts";
+import type { NamedIncarnation } from "../../companions/records.ts";
+import { NO_EVIDENCE, lastDeletion, markOfFact } from "../../companions/row-marks.ts";
+import type { DeletingCall, RowEvidence } from "../../companions/row-marks.ts";
+import { DATABASE_SILENCE_MS, REMOVALS_RUNNING_MAX } from "../loading/load-limits.ts";
+import type { Row } from "../loading/row.ts";
+import { factsOf, owesDeletion } from "./ended-rows.ts";
+import { recordAbsence, unlessRefused } from "./row-deletions.ts";
+import type { RowKeeper, RowKeeperParts } from "./row-keeper.ts";
+import { readEntries } from "./row-memory.ts";
+import type { SilenceWatch } from "./silence-watch.ts";
+
+interface DeletingCallsParts extends RowKeeperParts {
+  readonly keeper: RowKeeper;
+  readonly watch: SilenceWatch;
+  /** See `Loader.holdEdits`. */
+  readonly holdEdits: (name: string, deletion: Promise<unknown>) => void;
+}
+
+interface Sighting {
+  /** Undefined if it was refused. */
+  readonly row: Row | undefined;
+  readonly evidence: RowEvidence;
+}
+
+const LOCAL = { by: "peer", copies: 0 } as const;
+
+export class DeletingCalls {
+  readonly #parts: DeletingCallsParts;
+  readonly #turns = new NameLocks();
+  readonly #removals = new Slots(REMOVALS_RUNNING_MAX, 2 * DATABASE_SILENCE_MS);
+  /** The bulk calls that have already waited in vain. */
+  readonly #impatient = new WeakSet<object>();
+
+  constructor(parts: DeletingCallsParts) {
+    this.#parts = parts;
+  }
+
+  async end<T>(call: DeletingCall, work: (evidence: RowEvidence) => Promise<T>): Promise<T> {
+    const { name, bulk } = call;
+    const { watch, holdEdits, closing } = this.#parts;
+    checkName(name);
+    if (bulk !== undefined && this.#impatient.has(bulk) && watch.isSilent) return work(NO_EVIDENCE);
+    const returned = Promise.withResolvers<void>();
+    const earlier = this.finished(name);
+    void this.#turns.hold(name, undefined, () => returned.promise);
+    // The wait for earlier calls ends with a silence too, because a hook may itself delete the name.
+    const looking = this.#whileAnswering(call, (givenUp) => earlier.then(() => this.#look(name, givenUp)));
+    const ending = looking.then((sighting) => {
+      closing.throwIfAborted();
+      return work(sighting?.evidence ?? NO_EVIDENCE);
+    });
+    holdEdits(name, ending);
+    try {
+      const result = await ending;
+      const sighting = await looking;
+      if (sighting !== undefined) await this.#settle(call, sighting).catch(() => undefined);
+      return result;
+    } finally {
+      returned.resolve();
+    }
+  }
+
+  /** Resolves when the calls that are now running for a name have returned. */
+  finished(name: string): Promise<void> {
+    return this.#turns.hold(name, undefined, () => Promise.resolve());
+  }
+
+  async #look(name: string, givenUp: AbortSignal): Promise<Sighting> {
+    const { store, calls, closing } = this.#parts;
+    await store.syncs.synced();
+    for (const signal of [givenUp, closing]) signal.throwIfAborted();
+    const document = this.#current(name);
+    const stores = readEntries(store, document).flatMap((entry) =>
+      entry.kind === "stored" && entry.id !== undefined ? markOfFact(document.incarnation, `store ${entry.id}`) : [],
+    );
+    const row = await calls.read(name, this.#untilClosed()).catch(unlessRefused);
+    const facts = await factsOf(this.#parts, name, row);
+    const evidence: RowEvidence = (incarnation) => ({
+      marks: [...stores, ...facts.map((fact) => markOfFact(incarnation, fact))],
+      // Peers of 0.11.0 know only the record.
+      records: row === undefined ? [absentRecord({ name, incarnation })] : [],
+    });
+    return { row, evidence };
+  }
+
+  async #settle(call: DeletingCall, { row, evidence }: Sighting): Promise<void> {
+    const { name } = call;
+    const { store, writer, keeper } = this.#parts;
+    await store.syncs.synced();
+    const document = this.#current(name);
+    const deletion = lastDeletion(document);
+    if (deletion.incarnation === 0) return;
+    if (row === undefined) return recordAbsence(this.#parts, document);
+    if (!isAlive(document.incarnation) && owesDeletion(this.#parts, document)) await this.#addMarks(deletion, evidence);
+    await this.#whileAnswering(call, (givenUp) => {
+      const occasion = { editors: [], signal: this.#untilClosed(), isInCall: () => !givenUp.aborted };
+      return this.#removals.run(() => keeper.remove(document, row, occasion), givenUp);
+    });
+    if (owesDeletion(this.#parts, deletion))
+      await writer.merge({ name: owedRecord(deletion), incarnation: 2 }, LOCAL, name);
+  }
+
+  /** A call that finds the name already deleted has committed nothing, but it means the row that it has seen. */
+  async #addMarks(deletion: NamedIncarnation, evidence: RowEvidence): Promise<void> {
+    const { store, writer } = this.#parts;
+    const present = fenceOf(store.readDocument(deletion.name));
+    const fence = evidence(deletion.incarnation).marks.filter((mark) => !present.has(mark));
+    if (fence.length > 0) await writer.merge({ ...deletion, fence }, LOCAL);
+  }
+
+  /** Resolves to undefined if the step fails, or the database is silent. */
+  async #whileAnswering<T>(
+    { name, renamedTo = name, bulk }: DeletingCall,
+    step: (givenUp: AbortSignal) => Promise<T>,
+  ): Promise<T | undefined> {
+    const waiting = new AbortController();
+    const result = await this.#parts.watch.wait([name, renamedTo], step(waiting.signal)).catch(() => undefined);
+    if (result !== "silent") return result;
+    waiting.abort();
+    if (bulk !== undefined) this.#impatient.add(bulk);
+    return undefined;
+  }
+
+  #current(name: string): NamedIncarnation {
+    return { name, incarnation: this.#parts.incarnationOf(name) };
+  }
+
+  /** Each call has its own signal, because Node.js warns of many listeners on one. */
+  #untilClosed(): AbortSignal {
+    return AbortSignal.any([this.#parts.closing]);
+  }
+}
