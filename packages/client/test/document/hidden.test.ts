@@ -186,6 +186,27 @@ it.each(SIZE_LIMITS)(
   },
 );
 
+it.each([
+  ["a document under a rule can have at most 4194304 bytes", []],
+  ["the write or its document needs more memory than this peer has for checking it", []],
+  ["the write or its document takes too long to check", [" It leaks."]],
+])('[RULE24] after the refusal "%s", the hidden content is %j', async (reason, hidden) => {
+  const refusals = [];
+  const { peer, wire, openTab, hide } = await startDevice(undefined, { validate: { a: () => refusals[0] } });
+  const { note } = await openTab();
+  await hide(note, typing(" It leaks."));
+  refusals.push(reason);
+  note.doc.getMap("data").set("count", 1);
+  wire.mode = "up";
+  note.reconnect();
+  await until(() => note.state.error?.message === reason);
+  expect(hasText(note, "It leaks")).toBe(hidden.length > 0);
+  refusals.pop();
+  note.doc.getMap("data").set("count", 2);
+  await note.saved();
+  expect(await textsOf(peer)).toEqual(hidden);
+});
+
 /** A Y.Doc that is never saved. */
 function unsavedDoc(clientID) {
   const doc = Object.assign(new Y.Doc(), { clientID });

@@ -244,6 +244,13 @@ describe("the cost of a check", () => {
     expect(remove({ user: "", access: "manage", isOperator: true })).toBeUndefined();
   });
 
+  it("[RULE24] begins its refusals for size and memory with the words that released clients match", () => {
+    expect(start().write(set("a", new Uint8Array(CHECKED_BYTES_MAX)))).toMatch(/^a document under a rule/);
+    expect(start({ budget: new ViewBudget(1_000) }).write(fill)).toMatch(
+      /^the write or its document needs more memory/,
+    );
+  });
+
   it("[RULE9] does not count or store a large paste that its tab has undone", () => {
     const { cluster, peer, eventsOf, write, stored } = start();
     write(set("title", "old"));
