@@ -5,6 +5,7 @@
 export { containerId, containerMarker, withoutContainers } from "./document/names/container-ids.ts";
 export { contentDigest, digestDoc } from "./document/values/content-digest.ts";
 export { encodeCopy, encodeSmallCopy } from "./document/updates/strip-deleted.ts";
+export { stripUndone } from "./document/updates/strip-undone.ts";
 export { findValues, readAppendedValues } from "./document/encoding/find-values.ts";
 export { isReservedName } from "./document/names/reserved-names.ts";
 export { applyParts, loadDoc } from "./document/values/load-doc.ts";

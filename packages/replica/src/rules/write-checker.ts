@@ -12,10 +12,7 @@ import { encodeDeleteSet } from "../document/encoding/delete-set.ts";
 import type { DeleteSet } from "../document/encoding/delete-set.ts";
 import { memoryOfContent, memoryToApply } from "../document/encoding/memory-estimate.ts";
 import { isReservedName } from "../document/names/reserved-names.ts";
-import { scanUpdate } from "../document/encoding/scan-update.ts";
 import type { ScannedUpdate } from "../document/encoding/scan-update.ts";
-import { collectListedDeletes } from "../document/updates/strip-deleted.ts";
-import { MERGED_LIMITS } from "../document/encoding/update-limits.ts";
 import type { Effect } from "../effect.ts";
 import type { Actor, SubscriberId, UserActor } from "../event.ts";
 import type { Isolation } from "../quarantine/isolation.ts";
@@ -62,8 +59,6 @@ export interface Refusal {
 }
 
 export interface CheckedWrite {
-  /** Whether an update that is too large may lose the content that it deletes itself, such as an undone paste. */
-  readonly mayStrip?: boolean;
   readonly by: Actor;
   /** Undefined for a deletion. */
   readonly update: ScannedUpdate | undefined;
@@ -76,8 +71,6 @@ export interface CheckedWrite {
 }
 
 export interface Verdict {
-  /** With `mayStrip`: the update that was judged instead, and must be staged instead. */
-  readonly stripped?: ScannedUpdate;
   readonly refusal?: Refusal;
   /** Call it once the update is staged, so that its document stays loaded. */
   readonly onStaged?: () => void;
@@ -113,6 +106,7 @@ interface Check {
 }
 
 export const INCOMPLETE: Refusal = refused("the write depends on changes that this peer does not have");
+// Released clients recognize the next two refusals by their first words, which must therefore never change.
 const TOO_LARGE = refused(`a document under a rule can have at most ${CHECKED_BYTES_MAX} bytes`);
 const NO_MEMORY = refused("the write or its document needs more memory than this peer has for checking it");
 const TOO_COMPLEX = refused("the write or its document takes too long to check");
@@ -217,10 +211,6 @@ export class WriteChecker {
     const account = by.user || (write.subscriber ?? "");
     const stored = exists ? storedBytes(entry, staged).all : 0;
     const bytes = stored + (update?.length ?? 0);
-    if (write.mayStrip === true && write.update !== undefined && !fits(bytes, update)) {
-      const stripped = withoutOwnDeletions(write.update);
-      return { ...this.#decide(staged, { ...write, update: stripped, mayStrip: false }, by, now), stripped };
-    }
     const needsLoad = bytes - (this.#views.has(entry) ? stored : 0) > LOAD_BYTES_MIN;
     if (by.isOperator !== true && bytes > SMALL_BYTES_MAX && this.#waste.stops(account, name, needsLoad, now))
       return { refusal: BUSY };
@@ -369,11 +359,6 @@ export class WriteChecker {
 
 function fits(bytes: number, update: Uint8Array | undefined): boolean {
   return bytes <= (hasStructs(update) ? 1 : 2) * CHECKED_BYTES_MAX;
-}
-
-function withoutOwnDeletions(update: ScannedUpdate): ScannedUpdate {
-  const { deletes } = contributionOf(update);
-  return scanUpdate(collectListedDeletes(update, encodeDeleteSet(deletes), deletes), MERGED_LIMITS);
 }
 
 function hasStructs(update: Uint8Array | undefined): boolean {

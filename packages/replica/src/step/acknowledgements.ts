@@ -136,8 +136,8 @@ export class Acknowledgements {
   }
 
   /**
-   * Any change can contain text that was deleted before a reader could see it: a catch-up, the upload of a tab whose
-   * undo manager kept it, or several updates that are committed together. The log keeps them as they arrived.
+   * Any change can contain text that was deleted before a reader could see it: a catch-up, an imported update, or
+   * several updates that are committed together. The log keeps them as they arrived.
    */
   #merge(change: StagedChange, segments: readonly LogSegment[]): Uint8Array {
     const merged = mergeUpdates(segments.map((segment) => segment.update));

@@ -25,6 +25,7 @@ import type { StagedChange, WrittenEdit } from "../catalog/staged-change.ts";
 import { Contribution } from "../document/lattice/contribution.ts";
 import { checkStoredName } from "../document/names/keys.ts";
 import { EMPTY_UPDATE } from "../document/updates/merge.ts";
+import { stripUndone } from "../document/updates/strip-undone.ts";
 import { broughtMark, templateMarks } from "../document/fences/fence-marks.ts";
 import { creationMarks } from "../document/fences/origins.ts";
 import { isOwn } from "../history/own-edit.ts";
@@ -42,7 +43,7 @@ import { ReaderDeletions } from "./reader-deletions.ts";
 import { ReadersAhead, holds } from "./readers-ahead.ts";
 import type { Awaited } from "./readers-ahead.ts";
 import type { DocumentState, Effect, EvictReason, Fact } from "../effect.ts";
-import type { Attach, Detach, Edit, SubscriberId } from "../event.ts";
+import type { Attach, Detach, Edit, SubscriberId, UserActor } from "../event.ts";
 import { HeldEdits } from "./held-edits.ts";
 import type { Confirmations } from "../copies/confirmations.ts";
 import type { DeleteSet } from "../document/encoding/delete-set.ts";
@@ -246,7 +247,9 @@ export class Subscribers {
         return this.#evictLost(id);
       const changed = entry.refusalOf(edit.expects);
       if (changed !== undefined) return this.#evict(id, "invalid", changed.code, `${quote(name)}: ${changed.detail}`);
-      this.#admit(edit, scanned, staged, subscriber, now);
+      const dropsUndone = isFromSession(edit, subscriber) && this.#parts.config.keepDeleted === 0;
+      const kept = dropsUndone ? stripUndone(scanned) : scanned;
+      this.#admit(kept === scanned ? edit : { ...edit, update: kept.bytes }, kept, staged, subscriber, now);
     } catch (error) {
       this.#refuse(id, error, name);
     }
@@ -262,20 +265,19 @@ export class Subscribers {
     const continues = !entry.alive && isTrial !== true && !catalog.canBegin(scanned);
     // The update depends on deleted content, as far as this peer knows. Accepting it would recreate an empty document.
     if (continues && edit.answersGaps !== true && entry.incarnation > 0) return this.#evictStale(id, entry.name);
-    const isSession = subscriber.wrote === undefined && by !== "peer";
-    const earlier = isSession ? this.#refusedEdits.seenWith(entry, by.user, scanned) : undefined;
+    const isSession = isFromSession(edit, subscriber);
+    const earlier = isSession ? this.#refusedEdits.seenWith(entry, edit.by.user, scanned) : undefined;
     const isWhole = isSession && mayBeWholeState(edit, subscriber);
     const seen = subscriber.refusedAt ?? earlier ?? (isWhole ? entry.lattice.stateVector : undefined);
-    const mayStrip = isSession && this.#parts.config.keepDeleted === 0;
-    const { refusal, onStaged, merged, deleted, stripped } = checker.check(
+    const { refusal, onStaged, merged, deleted } = checker.check(
       staged,
-      { by, update: scanned, isTrial, subscriber: id, seen, mayStrip },
+      { by, update: scanned, isTrial, subscriber: id, seen },
       now,
     );
     if (refusal !== undefined) {
       if (isSession) {
         subscriber.refusedAt ??= earlier ?? seenAtRefusal(edit, scanned, entry, isWhole, deleted);
-        if (earlier === undefined) this.#refusedEdits.add(entry, by.user, scanned, subscriber.refusedAt);
+        if (earlier === undefined) this.#refusedEdits.add(entry, edit.by.user, scanned, subscriber.refusedAt);
       }
       return this.#refuseRest(subscriber, edit, refusal);
     }
@@ -297,9 +299,8 @@ export class Subscribers {
       this.#rebind(name, incarnation, entry.incarnation);
     }
     const [wasEmpty, segments] = [entry.lattice.stateVector.size === 0, staged.segments.length];
-    const accepted = stripped === undefined ? edit : { ...edit, update: stripped.bytes };
-    if (merged === undefined || merged.size === 0) this.#apply(accepted, stripped ?? scanned, staged, subscriber);
-    else this.#applyMerged(accepted, stripped ?? scanned, staged, subscriber, merged);
+    if (merged === undefined || merged.size === 0) this.#apply(edit, scanned, staged, subscriber);
+    else this.#applyMerged(edit, scanned, staged, subscriber, merged);
     onStaged?.();
     if (by === "peer" || staged.segments.length === segments) return;
     if (!isSession) endWrittenOver(catalog, staged);
@@ -627,6 +628,10 @@ const REFUSALS: { readonly [code in YarrowErrorCode]?: EvictReason } = {
   YARROW_DOCUMENT_TOO_LARGE: "too-large",
   YARROW_PENDING_FULL: "overloaded",
 };
+
+function isFromSession(edit: Edit, { wrote }: Subscriber): edit is Edit & { readonly by: UserActor } {
+  return wrote === undefined && edit.by !== "peer";
+}
 
 /** The writers of an update other than its sender: those of an offline copy or of a template. None if that is unknown. */
 function othersIn({ sections }: ScannedUpdate, { ownClient }: Edit): number[] {

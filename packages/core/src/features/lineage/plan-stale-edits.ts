@@ -3,6 +3,7 @@ import { toHex } from "@yarrow/protocol";
 import { MERGED_LIMITS, contributionOf, cutFromClocks, encodeCopy, readSeen } from "@yarrow/replica";
 import { deletionsAfterMove, mergeUpdates, scanUpdate, separateWaiting } from "@yarrow/replica";
 import type { SeparatedState, Store } from "@yarrow/replica";
+import { stripUndone } from "@yarrow/replica/content";
 import { readAlive } from "../../documents/reader.ts";
 import { fenceOf } from "../../companions/records.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
@@ -56,9 +57,10 @@ export function lacksStaleEdits(store: Store, name: string, update: Uint8Array):
 export function planStaleEdits(
   store: Store,
   name: string,
-  update: Uint8Array,
+  offered: Uint8Array,
   tab: Tab,
 ): StalePlan | "erased" | "refused" | "later" {
+  const update = store.readKeepDeleted() === "now" ? offered : stripUndone(scanUpdate(offered)).bytes;
   const clusterId = store.readClusterId()!;
   const whole = separateWaiting([update], clusterId);
   const current = readAlive(store, name);

@@ -31,6 +31,7 @@ import {
 } from "../structs/stored-structs.ts";
 import type { StoredStruct } from "../structs/stored-structs.ts";
 import { ContentCutter, copy, rightOriginBytes, writePieceHeader } from "../structs/struct-pieces.ts";
+import { ORPHANED, type PlacedStructs } from "../structs/struct-places.ts";
 import { MERGED_LIMITS } from "../encoding/update-limits.ts";
 import { CONTENT_KIND, DELETED, GC, HAS_ORIGIN, SKIP, UpdateReader } from "../encoding/update-reader.ts";
 
@@ -142,18 +143,26 @@ export function collectListedDeletes(update: ScannedUpdate, deleteSet: Uint8Arra
   return joinStructs(scanUpdate(stripListedDeletes(update, deleteSet, deletes), MERGED_LIMITS), deletes);
 }
 
-function stripListedDeletes(update: ScannedUpdate, deleteSet: Uint8Array, deletes: DeleteSet): Uint8Array {
+/** The first step of {@link collectListedDeletes}. With `placed`, all items in deleted containers become GC structs. */
+export function stripListedDeletes(
+  update: ScannedUpdate,
+  deleteSet: Uint8Array,
+  deletes: DeleteSet,
+  placed?: PlacedStructs,
+): Uint8Array {
   const { bytes, sections } = update;
   const reader = new UpdateReader(bytes, "YARROW_UPDATE_INVALID");
   const writer = new UpdateWriter(deletes, update.deleteSetOffset);
-  for (const { client, start: firstClock, end: endClock, byteStart } of sections) {
+  for (const [section, { client, start: firstClock, end: endClock, byteStart }] of sections.entries()) {
+    let index = placed?.firsts[section] ?? 0;
     reader.offset = byteStart;
     // No struct is kept in memory, because there may be millions.
-    for (let clock = firstClock; clock < endClock;) {
+    for (let clock = firstClock; clock < endClock; index++) {
       const start = reader.offset;
       const length = reader.skipStruct(client, clock);
       const { contentStart, offset: end } = reader;
-      writer.add({ bytes, start, contentStart, end, client, clock, length, span: 0, fate: undefined });
+      const fate = placed?.places[index] === ORPHANED ? "orphaned" : undefined;
+      writer.add({ bytes, start, contentStart, end, client, clock, length, span: 0, fate });
       clock += length;
     }
   }
