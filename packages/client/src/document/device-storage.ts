@@ -76,6 +76,10 @@ export class DeviceStorage {
     this.#copy?.storeOriginals(originals);
   }
 
+  store(update: Uint8Array): void {
+    this.#copy?.store(update);
+  }
+
   tick(ticks: number): void {
     if (ticks % STORAGE_RETRY_TICKS === 0) this.open();
     this.#remember();

@@ -9,14 +9,14 @@
  *
  * 1. Content is hidden if a merge has deleted it, none of the merged updates names it, and Yjs derives its deletion from
  *    other content. A receiver therefore needs no word of that deletion.
- * 2. Hidden content stays in memory until the document is saved.
+ * 2. Hidden content stays in memory until the document is saved, or the user discards that content.
  * 3. Every update that leaves the Y.Doc passes through `asWritten`, whether it goes to a peer, a tab, a collection or the
  *    offline copy. A tab that merges those updates finds the same hidden content, so the set is neither stored nor sent.
  */
 import * as Y from "yjs";
 import { HIDDEN_BYTES_MAX } from "../wire/limits.ts";
 import { structsIn } from "./invisible-deletions.ts";
-import { addRanges, missingFrom, rangesIn } from "./ranges.ts";
+import { addRanges, missingFrom, rangeOf, rangesIn, rangesOf, setOf } from "./ranges.ts";
 import type { Range, RangeSet } from "./ranges.ts";
 
 type DeleteSet = Y.Transaction["deleteSet"];
@@ -25,7 +25,7 @@ type Struct = ReturnType<typeof Y.decodeUpdate>["structs"][number];
 /** It belongs to a Y.Doc, which the application may open several times. */
 export class HiddenContent {
   readonly #doc: Y.Doc;
-  readonly #hidden: RangeSet = new Map();
+  #hidden: RangeSet = new Map();
   /** What garbage collection has skipped. */
   readonly #spared: RangeSet = new Map();
   /** Items that arrived after their container had been collected. The Y.Doc has only their ids. */
@@ -91,15 +91,16 @@ export class HiddenContent {
 
   /** Drops the hidden content. Returns whether there was any. */
   clear(): boolean {
-    const doc = this.#doc;
     if (!this.#hidden.size) return false;
-    this.#setFilter(false);
-    Y.tryGc(deleteSetOf(rangesIn(this.#spared)), doc.store, doc.gcFilter);
-    this.#hidden.clear();
-    this.#spared.clear();
-    this.#late = [];
-    this.#bytes = 0;
+    this.#keepOnly([]);
     return true;
+  }
+
+  /** Drops the hidden content among these ids. Returns an update that names them all as deleted. */
+  drop(ids: readonly Range[]): Uint8Array {
+    const dropped = setOf(ids);
+    this.#keepOnly(missingFrom(dropped, rangesIn(this.#hidden)));
+    return encodeUpdate([], deleteSetOf(rangesIn(dropped)));
   }
 
   /** Like `Y.encodeStateAsUpdate`. */
@@ -113,11 +114,24 @@ export class HiddenContent {
     const { structs, ds } = Y.decodeUpdate(update);
     const collectedIds = setOf(structs.filter((struct) => struct instanceof Y.GC).map(rangeOf));
     const late = this.#late.filter((item) => overlaps(collectedIds, item));
+    for (const item of late) if (!this.#isNeeded(item)) item.content = new Y.ContentDeleted(item.length);
     const lateIds = setOf(late.map(rangeOf));
     const others = structs.flatMap((struct): Struct[] =>
       struct instanceof Y.GC ? missingFrom(lateIds, [rangeOf(struct)]).map(placeholderOf) : [struct],
     );
     return encodeUpdate([...others, ...late], deleteSetOf(missingFrom(this.#hidden, rangesOf(ds))));
+  }
+
+  #keepOnly(ids: readonly Range[]): void {
+    const doc = this.#doc;
+    const spared = deleteSetOf(rangesIn(this.#spared));
+    this.#spared.clear();
+    this.#hidden = setOf(ids);
+    this.#setFilter(ids.length > 0);
+    Y.tryGc(spared, doc.store, doc.gcFilter);
+    if (ids.length) return;
+    this.#late = [];
+    this.#bytes = 0;
   }
 
   #setFilter(isWrapped: boolean): void {
@@ -128,8 +142,12 @@ export class HiddenContent {
   }
 
   /** Collecting a shared type would collect all its children. */
+  #isNeeded(item: Y.Item): boolean {
+    return item.content instanceof Y.ContentType || overlaps(this.#hidden, item);
+  }
+
   readonly #mayCollect = (item: Y.Item): boolean => {
-    const isSpared = item.content instanceof Y.ContentType || overlaps(this.#hidden, item);
+    const isSpared = this.#isNeeded(item);
     if (isSpared) addRanges(this.#spared, [rangeOf(item)]);
     return !isSpared && this.#ownFilter!(item);
   };
@@ -141,25 +159,13 @@ function isDerived(item: Struct): boolean {
   return !!(item.parent as Y.AbstractType<unknown>)._item?.deleted || (item.parentSub !== null && !!item.right);
 }
 
-function rangeOf({ id, length }: Struct): Range {
-  return [id.client, id.clock, id.clock + length];
-}
-
 function placeholderOf([client, start, end]: Range): Y.GC {
   return new Y.GC(Y.createID(client, start), end - start);
-}
-
-function setOf(ranges: readonly Range[]): RangeSet {
-  return addRanges(new Map(), ranges);
 }
 
 function overlaps(set: RangeSet, struct: Struct): boolean {
   const [outside] = missingFrom(set, [rangeOf(struct)]);
   return !outside || outside[2] - outside[1] < struct.length;
-}
-
-function rangesOf({ clients }: DeleteSet): Range[] {
-  return [...clients].flatMap(([client, items]) => items.map(({ clock, len }): Range => [client, clock, clock + len]));
 }
 
 function deleteSetOf(ranges: readonly Range[]): DeleteSet {

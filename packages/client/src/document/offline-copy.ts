@@ -120,6 +120,11 @@ export class OfflineCopy {
     this.#write(({ custom }) => (originals ? custom.put(originals, key) : custom.delete(key)));
   }
 
+  /** Stores an update for which the Y.Doc has emitted no event. */
+  store(update: Uint8Array): void {
+    if (this.#id) this.#write((stores) => this.#add(stores, update));
+  }
+
   close(): void {
     this.#isClosed = true;
     this.#owner.doc.off("update", this.#append);

@@ -142,6 +142,10 @@ export class PeerExchange {
     if (bytes <= ORIGINALS_BYTES_MAX) this.#originals.push(update);
   }
 
+  forgetOriginals(): void {
+    this.#originals.length = 0;
+  }
+
   #interceptMessages(): void {
     const { provider } = this.#document;
     provider.messageHandlers = provider.messageHandlers.map((handle, type) => (encoder, decoder) => {
@@ -255,7 +259,7 @@ export class PeerExchange {
 
   #forgetIfSaved(): void {
     if (!this.#document.acknowledgements.isSaved) return;
-    this.#originals.length = 0;
+    this.forgetOriginals();
     this.#document.hidden.clear();
   }
 

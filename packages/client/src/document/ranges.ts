@@ -1,10 +1,23 @@
 /** Sets of Yjs clock ranges. */
+import type * as Y from "yjs";
 
 /** A key, such as a client id, and a half-open range of clocks. */
 export type Range = readonly [key: number, start: number, end: number];
 
 /** For each key, the sorted boundaries of disjoint ranges: start, end, start, end and so on. */
 export type RangeSet = Map<number, number[]>;
+
+export function rangeOf({ id, length }: Y.AbstractStruct): Range {
+  return [id.client, id.clock, id.clock + length];
+}
+
+export function rangesOf({ clients }: Y.Transaction["deleteSet"]): Range[] {
+  return [...clients].flatMap(([client, items]) => items.map(({ clock, len }): Range => [client, clock, clock + len]));
+}
+
+export function setOf(ranges: readonly Range[]): RangeSet {
+  return addRanges(new Map(), ranges);
+}
 
 export function rangesIn(set: RangeSet | undefined): Range[] {
   const ranges: Range[] = [];

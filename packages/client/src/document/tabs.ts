@@ -6,7 +6,7 @@ import type { Acknowledgements } from "./acknowledgements.ts";
 import type { HiddenContent } from "./hidden.ts";
 import type { Clocks, OwnClients } from "./own-clients.ts";
 import type { HandOver } from "./peer-exchange.ts";
-import type { RangeSet } from "./ranges.ts";
+import type { Range, RangeSet } from "./ranges.ts";
 
 /** A message to the user's other tabs. Earlier releases send no id, and other forms for a deletion or rename. */
 export type TabMessage = "logout" | readonly [name: string, news: TabNews | string | number, id?: string];
@@ -30,6 +30,8 @@ export interface TabSync {
   /** What peers have acknowledged to the tab that answers. */
   readonly acknowledged?: RangeSet;
   readonly awareness?: Uint8Array;
+  /** The ids of discarded patches. Releases before 0.12.0 ignore them. */
+  readonly withdrawn?: readonly Range[];
 }
 
 /** What the tabs need of a document. */
@@ -39,6 +41,7 @@ interface Owner {
   readonly hidden: HiddenContent;
   readonly ownClients: OwnClients;
   merge(update: Uint8Array, origin: unknown): void;
+  withdraw(ids: readonly Range[]): void;
 }
 
 /** Starts to post the document's changes. Returns the function that handles messages from other tabs. */
@@ -58,6 +61,7 @@ export function joinTabs(document: Owner, post: (message: TabSync) => void): (me
     ownClients.add(message.ownClients);
     // With the provider as their origin, changes are neither posted back nor sent to the peer.
     if (message.update) document.merge(message.update, provider);
+    if (message.withdrawn) document.withdraw(message.withdrawn);
     if (message.awareness) applyAwarenessUpdate(awareness, message.awareness, provider);
     if (!message.stateVector) return;
     // A tab that has just joined may have content that this one lacks, so ask it too.

@@ -11,6 +11,8 @@ export interface Message {
   readonly replaced?: string | undefined;
   /** The ids of edits that were saved or discarded. */
   readonly removed?: readonly string[];
+  /** A name whose patches the tab is about to discard, and then to withdraw from its documents. */
+  readonly discarding?: string;
   readonly rows?: readonly Row[];
   /** The names whose rows have been written to the offline store. */
   readonly written?: readonly string[];

@@ -3,7 +3,7 @@
  * end there. What the user has done in the document stays.
  *
  * A discard cannot wait to learn whether a peer has saved a patch, because the device may stay offline. If a peer may have,
- * the values that the discard takes out of the document are listed as conflicts.
+ * the values that the discard takes out of the document are listed as conflicts. The values of all other patches are never sent.
  *
  * It also ends the documents of a deleted record that no peer has had, because no peer can tell them.
  */
@@ -11,6 +11,7 @@ import * as Y from "yjs";
 import { stateError } from "../../base/store.ts";
 import type { OpenDocument } from "../../document/document.ts";
 import type { ClientInternals } from "../../document/internals.ts";
+import { missingFrom, rangeOf, rangesOf, setOf } from "../../document/ranges.ts";
 import { mayBeSaved } from "../edits/attempts.ts";
 import type { Edit } from "../model/edit.ts";
 import type { Row } from "../model/row.ts";
@@ -35,15 +36,20 @@ export class Discards {
 
   /** Resolves to whether the edits have left the offline store. */
   async discard(name: string): Promise<boolean> {
-    const { queue, rows, edits } = this.#context;
+    const { queue, rows, edits, offline } = this.#context;
     const patches = queue.of(name).filter(({ isPatch }) => isPatch);
     const row = rows.get(name);
+    if (!patches.every(mayBeSaved)) offline?.tabs.post({ discarding: name });
     const stored = edits.discard(name);
     if (!patches.length) return stored;
     await this.#inDocuments(name, (document) => {
       const own = patches.filter(({ base, update }) => sharesWriter(document, base) || sharesWriter(document, update));
       const unsaved = own.filter((patch) => !this.#isSaved(patch, document));
       this.#writeBack(document, unsaved, row);
+      withdraw(
+        document,
+        unsaved.filter((patch) => !mayBeSaved(patch)),
+      );
     });
     return stored;
   }
@@ -100,7 +106,8 @@ export class Discards {
       const unsent = ended.filter((patch) => !mayBeSaved(patch));
       const withoutUnsent = writeBack(state, unsent, row, environment.newWriter());
       const before = valueOf(withoutUnsent ? mergeStates([state, withoutUnsent]) : state);
-      this.#listReplaced(inDoubt, before, mergeStates([state, update]));
+      // Loading it drops the values of the unsent patches.
+      this.#listReplaced(inDoubt, before, Y.encodeStateAsUpdate(load(mergeStates([state, update]))));
     }
     // Without an origin, an undo manager would take it for the user's edit.
     document.merge(update, this);
@@ -131,4 +138,18 @@ export class Discards {
       structs.every(({ id, length }) => acknowledgements.covers([id.client, id.clock, id.clock + length]))
     );
   }
+}
+
+/** Keeps every tab from sending what the document no longer shows of patches that no peer has. */
+function withdraw(document: OpenDocument, patches: readonly Edit[]): void {
+  if (!patches.length) return;
+  const written = patches
+    .flatMap(({ update }) => Y.decodeUpdate(update!).structs)
+    .filter((struct) => struct instanceof Y.Item)
+    .map(rangeOf);
+  const shown = missingFrom(setOf(rangesOf(Y.snapshot(document.doc).ds)), written);
+  // A container has the same ids for all users, so a peer may have it from another.
+  const withdrawn = missingFrom(document.acknowledgements.ranges, missingFrom(setOf(shown), written));
+  document.withdraw(withdrawn);
+  document.emit("tabs", { withdrawn });
 }

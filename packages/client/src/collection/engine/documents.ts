@@ -12,6 +12,7 @@
  *    later ones, and a peer would find no conflict.
  * 6. A document is not given a patch of a saved record without that record. It would send the patch to whichever document
  *    has the name by then.
+ * 7. While a document still has patches that another tab has discarded, only a further change makes an edit of its content.
  */
 import * as Y from "yjs";
 import { identifying } from "../../base/record-writers.ts";
@@ -37,6 +38,8 @@ export class DocumentBridge {
   readonly #due = new Set<OpenDocument>();
   /** The documents that are cut off, and wait for a list of their prefix. */
   readonly #unlisted = new Set<OpenDocument>();
+  /** Invariant 7. */
+  readonly #awaitingWithdrawal = new WeakSet<OpenDocument>();
 
   constructor(context: WriterContext, writer: Writer) {
     this.#context = context;
@@ -47,13 +50,18 @@ export class DocumentBridge {
     this.#expose(document.name);
     if (document.isDisplaced) return;
     const { doc } = document;
+    const resume = (): void => {
+      this.#awaitingWithdrawal.delete(document);
+      this.#schedule(document);
+    };
     const changed = ({ local, changedParentTypes }: Y.Transaction): void => {
-      if (local && changedParentTypes.has(doc.share.get(ROOT)!)) this.#schedule(document);
+      if (local && changedParentTypes.has(doc.share.get(ROOT)!)) resume();
     };
     doc.on("afterTransaction", changed);
     const listeners = [
       document.subscribe(() => this.#schedule(document)),
       document.on("closed", () => stop()),
+      document.on("withdrawn", resume),
       ...countAttempts(this.#context, document),
     ];
     const stop = (): void => {
@@ -107,6 +115,16 @@ export class DocumentBridge {
       const creates = !clients.size && !writersOf(base).length;
       if (update && (creates || sharesWriter(document, base))) document.adopt(update);
     }
+  }
+
+  /** Another tab is discarding patches of the record. */
+  awaitWithdrawal(name: string): void {
+    const { queue, edits } = this.#context;
+    const unsaved = this.documentsOf(name).filter(({ state }) => !state.saved);
+    for (const document of unsaved) this.#awaitingWithdrawal.add(document);
+    // That tab may not know the latest edits from these documents, whose bases have the patches. The documents send them too.
+    const taken = queue.of(name).filter(({ client }) => unsaved.some(({ doc }) => doc.clientID === client));
+    if (taken.length) void edits.replace(taken);
   }
 
   documentsOf(name: string): OpenDocument[] {
@@ -173,7 +191,7 @@ export class DocumentBridge {
     if (!feed) this.#unlisted.add(document);
     if (!this.#mayPass(document.name) || this.#isReplaced(document)) return;
     const { saved } = document.state;
-    if (feed && !saved) this.#takeFrom(document, feed);
+    if (feed && !saved && !this.#awaitingWithdrawal.has(document)) this.#takeFrom(document, feed);
     // A record's unsent edits outlive its list.
     if (feed || (saved && !this.#context.rows.scopes.cover(document.name))) this.#giveTo(document);
   }

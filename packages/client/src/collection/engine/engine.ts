@@ -92,7 +92,8 @@ export class Engine implements CallsContext {
       evicted: (name) => this.writer.forget(name),
     });
     this.queue = new EditQueue((name) => this.touch(name));
-    this.offline = storage && new OfflineStore(this, storage, () => this.observers.size > 0);
+    const discarding = (name: string): void => this.bridge.awaitWithdrawal(name);
+    this.offline = storage && new OfflineStore(this, storage, () => this.observers.size > 0, discarding);
     this.edits = new Edits(this);
     this.early = new EarlyPatches(this, this.edits);
     this.deliveries = new Deliveries(this.queue);

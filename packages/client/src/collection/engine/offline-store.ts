@@ -33,8 +33,8 @@ export class OfflineStore implements Offline {
   /** Reads the edits that other tabs have stored. It never rejects. */
   readonly readEdits: () => Promise<void> = serially(() => this.#readEdits());
 
-  /** `isUsed`: whether a list or an outbox is open. */
-  constructor(context: SenderContext, storage: UserStorage, isUsed: () => boolean) {
+  /** `isUsed`: whether a list or an outbox is open. `discarding` receives that field of another tab's message. */
+  constructor(context: SenderContext, storage: UserStorage, isUsed: () => boolean, discarding: (name: string) => void) {
     this.#context = context;
     this.#isUsed = isUsed;
     this.database = new RecordDatabase(storage, { lost: () => this.#lost(), changed: () => context.publish() });
@@ -50,6 +50,7 @@ export class OfflineStore implements Offline {
       },
     });
     this.tabs = new Tabs(storage, (message) => {
+      if (message.discarding) discarding(message.discarding);
       context.edits.receive(message);
       context.publish();
     });

@@ -6,7 +6,7 @@
  */
 import * as Y from "yjs";
 import { clientError } from "../../base/store.ts";
-import { FIXED } from "../edits/attempts.ts";
+import { FIXED, mayBeSaved } from "../edits/attempts.ts";
 import type { Feed } from "../feeds/feed.ts";
 import type { Feeds } from "../feeds/feeds.ts";
 import type { FeedContext } from "../feeds/reader.ts";
@@ -188,12 +188,14 @@ export class Writer {
   }
 
   /** Consecutive edits become one, so that each does not store another base. */
-  #editToJoin({ scope, lane }: Feed, change: Change): Edit | undefined {
+  #editToJoin({ scope, lane, connection }: Feed, change: Change): Edit | undefined {
     const { name, update, client, earlyPatch, written, followsMerge } = change;
     const last = this.#lastOwnEdit(name);
     if (!last?.update || !update || earlyPatch || last.earlyPatch) return undefined;
     if (followsMerge || last.followsMerge) return undefined;
     if (last.client !== client || last.prefix !== scope.prefix || !last.written !== !written) return undefined;
+    // A discard lists the values of an edit that a peer may have, which must not include a patch that was never sent.
+    if (connection === "offline" && last.attempts && mayBeSaved(last)) return undefined;
     // While requests succeed, an edit that is being sent stays as it is, or a stream of edits would never be confirmed.
     const isBeingSent = this.#context.deliveries.flights.get(name)?.edits.has(last);
     return isBeingSent && !lane.setback ? undefined : last;
