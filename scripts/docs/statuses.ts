@@ -32,9 +32,9 @@ const CLOSE_CODES = [
   ["4403", "The peer is a read-only follower."],
   [
     "4404",
-    "The tab's document was deleted or renamed. The peer has [asked for its " +
-      "edits](../guides/browser-clients.md#offline-copies) first. If the reason begins with `saved: ` or `erased: `, " +
-      "discard the tab's copy and reload. With any other reason, first let the user keep their text.",
+    "The tab's document was deleted or renamed. The peer has asked for its edits first, but a reason that begins with " +
+      "[`saved: `](providers.md#close-code-4404) does not cover later ones. Use the [guide's " +
+      "code](../guides/browser-clients.md#handle-a-rename-or-deletion) to follow the rename or clear the tab's copy.",
   ],
   ["4408", "A connection without a credential sent nothing for 60 s. y-websocket never causes this."],
   ["4413", "A frame or the document exceeds 32 MiB."],

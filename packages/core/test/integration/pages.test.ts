@@ -5,13 +5,16 @@ import type { Server } from "node:http";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { afterEach, describe, expect, it, onTestFinished } from "vitest";
+import { HocuspocusProvider as Hocuspocus4 } from "@hocuspocus/provider";
+import { HocuspocusProvider as Hocuspocus2 } from "hocuspocus-provider-2";
+import { HocuspocusProvider as Hocuspocus3 } from "hocuspocus-provider-3";
+import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import * as indexeddb from "y-indexeddb";
 import * as Y from "yjs";
 import type { Peer } from "../../src/api/peer.ts";
 import { rootsEqual, startLine, startPeer, until } from "../peers.ts";
 import { RELEASES } from "../stock-client.ts";
-import type { Release } from "../stock-client.ts";
+import { ProviderSocket } from "../provider-socket.ts";
 import { useIndexedDb } from "../indexed-db.ts";
 
 useIndexedDb();
@@ -21,9 +24,10 @@ const MANUAL = ["browser-clients.md", "editors.md"]
   .join("\n");
 
 /** Runs a piece with what its imports and the text before it provide; resolves to what it names. */
-function runPiece(section: string, piece: number, given: object, result: string): Promise<unknown> {
+function runPiece(section: string, piece: number | number[], given: object, result: string): Promise<unknown> {
   const pieces = MANUAL.slice(MANUAL.indexOf(`## ${section}\n`)).split(/```js\n|```\n/);
-  const code = `return (async () => {\n${pieces[piece * 2 - 1]?.replace(/^import .*$/gm, "")}\nreturn ${result};\n})();`;
+  const chosen = [piece].flat().map((number) => pieces[number * 2 - 1]?.replace(/^import .*$/gm, ""));
+  const code = `return (async () => {\n${chosen.join("")}\nreturn ${result};\n})();`;
   // oxlint-disable-next-line typescript/no-implied-eval -- the code stands in our own manual
   const program = new Function(...Object.keys(given), code) as (...values: unknown[]) => Promise<unknown>;
   return program(...Object.values(given));
@@ -74,14 +78,58 @@ class Tab {
 
 const bodyOf = async (peer: Peer, name: string): Promise<unknown> => (await peer.show(name))?.roots["body"]?.value;
 
-/** A tab that runs the guide's code for offline copies. */
-function offlineTab(release: Release, { url }: Peer, name: string, offerToKeep: (doc: Y.Doc) => Promise<void>): Tab {
+/** A provider class of Hocuspocus with a socket that behaves as a browser's, and that ends with the test. */
+function inPage(Provider) {
+  return function (options) {
+    const provider = new Provider({ ...options, WebSocketPolyfill: ProviderSocket });
+    onTestFinished(() => provider.configuration.websocketProvider.destroy());
+    return provider;
+  };
+}
+
+/** For each provider, the guide's piece that connects it, and what that piece imports. */
+const PROVIDERS = {
+  ...Object.fromEntries(
+    Object.entries(RELEASES).map(([release, WebsocketProvider]) => [
+      `y-websocket ${release}`,
+      { piece: 2, WebsocketProvider },
+    ]),
+  ),
+  "Hocuspocus 2": { piece: 3, HocuspocusProvider: inPage(Hocuspocus2) },
+  "Hocuspocus 3": { piece: 3, HocuspocusProvider: inPage(Hocuspocus3) },
+  "Hocuspocus 4": { piece: 3, HocuspocusProvider: inPage(Hocuspocus4) },
+};
+
+/** A tab that runs the guide's code for close code 4404. `page` has the application's functions. */
+function offlineTab(release: string, { url }: Peer, name: string, page: object): Tab {
+  const { piece, ...imports } = PROVIDERS[release];
   return new Tab((reload) => {
-    const page = { peer: url, name, offerToKeep, location: { reload } };
-    const given = { Y, ...indexeddb, WebsocketProvider: RELEASES[release], ...page };
-    return runPiece("Offline copies", 1, given, "{ doc, provider }");
+    const defaults = { peer: url, name, token: "ann", showEditor() {}, closeEditor() {}, location: { reload } };
+    const given = { Y, ...indexeddb, ...imports, ...defaults, ...page };
+    return runPiece("Handle a rename or deletion", [1, piece], given, "{ doc, get provider() { return provider; } }");
   });
 }
+
+/** A tab whose user types every 10 ms, until `stop` is called or the editor is closed. */
+async function typingTab(release: string, peer: Peer, name: string) {
+  const names: string[] = [];
+  const offered: string[] = [];
+  const stop = (): void => clearInterval(typing);
+  const tab = offlineTab(release, peer, name, {
+    showEditor: (shown: string) => names.push(shown),
+    closeEditor: stop,
+    offerToKeep: (doc: Y.Doc) => offered.push(doc.getText("body").toJSON()),
+  });
+  await tab.open();
+  await until(() => tab.text !== undefined);
+  const text = tab.text!;
+  const typing = setInterval(() => text.insert(text.length, "x"), 10);
+  onTestFinished(stop);
+  await until(async () => String(await bodyOf(peer, name)).includes("x"));
+  return { tab, text, names, offered, stop };
+}
+
+const authorize = ({ token }) => (token ? { user: token, access: "write" } : undefined);
 
 /** Opens a document's offline copy without a provider, and returns its text after `change`. */
 async function offlineText(name: string, change: (text: Y.Text) => void = () => {}): Promise<string> {
@@ -93,16 +141,72 @@ async function offlineText(name: string, change: (text: Y.Text) => void = () => 
   return doc.getText("body").toJSON();
 }
 
-describe.each(Object.keys(RELEASES) as Release[])("a page with y-websocket %s", (release) => {
+describe.each(["y-websocket 3.1.0", "Hocuspocus 4"])("a user who types with %s", (release) => {
+  it("[HND5] loses no key in two renames, and their tabs move the offline copy", async () => {
+    const peer = await startPeer({ authorize });
+    const [first, second, third] = [1, 2, 3].map((number) => `renamed/${number}/${release}`);
+    const pages = [await typingTab(release, peer, first), await typingTab(release, peer, first)];
+    for (const [from, to] of [
+      [first, second],
+      [second, third],
+    ]) {
+      await peer.rename(from, to);
+      await until(() => pages.every(({ names, tab }) => names.includes(to) && tab.text !== undefined));
+    }
+    for (const { stop } of pages) stop();
+    const keys = pages.reduce((sum, { text: { doc } }) => sum + Y.getState(doc.store, doc.clientID), 0);
+    await expect.poll(() => bodyOf(peer, third)).toBe("x".repeat(keys));
+    expect(await Promise.all([first, second, third].map((name) => offlineText(name)))).toEqual([
+      "",
+      "",
+      "x".repeat(keys),
+    ]);
+    expect(pages.flatMap(({ offered }) => offered)).toEqual([]);
+    expect(await peer.conflicts()).toEqual([]);
+  });
+
+  it("[HND5] follows a rename after a failed request, without the copy of an earlier document of that name", async () => {
+    const peer = await startPeer({ authorize });
+    const [from, to] = [`draft/${release}`, `reused/${release}`];
+    await offlineText(to, (text) => text.insert(0, "unrelated"));
+    const { text, names, stop } = await typingTab(release, peer, from);
+    const request = vi.spyOn(globalThis, "fetch").mockRejectedValueOnce(new TypeError("fetch failed"));
+    onTestFinished(() => request.mockRestore());
+    await peer.rename(from, to);
+    await until(() => names.includes(to));
+    stop();
+    await expect.poll(() => bodyOf(peer, to)).toBe("x".repeat(text.length));
+    expect(await offlineText(to)).toBe("unrelated");
+    expect(await offlineText(from)).toBe(text.toJSON());
+  });
+
+  it.each([
+    ["is offered every key after a deletion", "delete"],
+    ["keeps nothing after an erasure", "erase"],
+  ])("[HND5] %s", async (_, ending) => {
+    const peer = await startPeer({ authorize });
+    const name = `${ending}/${release}`;
+    const { tab, text, offered } = await typingTab(release, peer, name);
+    await peer[ending](name);
+    await until(() => tab.text?.toString() === "");
+    expect(offered).toEqual(ending === "erase" ? [] : [text.toJSON()]);
+    expect(await offlineText(name)).toBe("");
+    expect(peer.documents()).toEqual([]);
+  });
+});
+
+describe.each(Object.keys(PROVIDERS))("a page with %s", (release) => {
   it("[HND1] keeps its offline copy of a deleted document until the user has taken the unsaved text", async () => {
     let access: "read" | "write" = "write";
     const peer = await startPeer({ authorize: () => ({ user: "ann", access }) });
     const name = `unsaved/${release}`;
     const offered: string[] = [];
     const dialog = Promise.withResolvers<void>();
-    const tab = offlineTab(release, peer, name, (doc) => {
-      offered.push(doc.getText("body").toJSON());
-      return dialog.promise;
+    const tab = offlineTab(release, peer, name, {
+      offerToKeep(doc: Y.Doc) {
+        offered.push(doc.getText("body").toJSON());
+        return dialog.promise;
+      },
     });
     await tab.open();
     await until(() => tab.text !== undefined);
@@ -126,7 +230,7 @@ describe.each(Object.keys(RELEASES) as Release[])("a page with y-websocket %s", 
     const peers = (await startLine(2)) as [Peer, Peer];
     const name = `deleted/${release}`;
     const offered: Y.Doc[] = [];
-    const open = (peer: Peer): Tab => offlineTab(release, peer, name, async (doc) => void offered.push(doc));
+    const open = (peer: Peer): Tab => offlineTab(release, peer, name, { offerToKeep: (doc) => offered.push(doc) });
     const [one, two] = [open(peers[0]), open(peers[1])];
     await Promise.all([one.open(), two.open()]);
     await until(() => one.text !== undefined && two.text !== undefined);
