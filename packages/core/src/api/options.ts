@@ -196,8 +196,9 @@ export interface PeerOptions<Doc = Y.Doc> {
    */
   readonly store?: Store | undefined;
   /**
-   * Rules that accept or refuse writes, by the prefix of the names that they cover. A refused write is neither stored nor
-   * shown, and fails with YARROW_WRITE_REFUSED. Give every writer of the cluster the same rules. Default: none.
+   * Rules that accept or refuse writes, by the prefix of the names that they cover. A refused write does not change the
+   * document, and fails with YARROW_WRITE_REFUSED. Its content can still become a conflict that readers can list, as when
+   * another user's edit hides it. Give every writer of the cluster the same rules. Default: none.
    */
   readonly validate?: WriteRules | undefined;
   /**
