@@ -43,10 +43,10 @@ export async function postSigned(
   authorities: Authorities,
   signal: AbortSignal,
 ): Promise<Response> {
-  const body = JSON.stringify({ type, timestamp, data });
+  const body = Buffer.from(JSON.stringify({ type, timestamp, data }));
   const seconds = Math.floor(Date.now() / 1_000);
   const sign = (key: Uint8Array): string =>
-    `v1,${createHmac("sha256", key).update(`${id}.${seconds}.${body}`).digest("base64")}`;
+    `v1,${createHmac("sha256", key).update(`${id}.${seconds}.`).update(body).digest("base64")}`;
   const headers = {
     "content-type": "application/json",
     "webhook-id": id,
