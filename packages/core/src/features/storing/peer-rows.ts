@@ -23,9 +23,7 @@ import type { RowWriterParts } from "./row-writer.ts";
 import { watchOf } from "./silence-watch.ts";
 
 export interface PeerRowsParts
-  extends
-    Pick<RowKeeperParts, "store" | "writer" | "versions" | "onBehind" | "closing">,
-    Omit<RowWriterParts, "hook" | "memory"> {
+  extends Pick<RowKeeperParts, "store" | "writer" | "versions" | "onBehind" | "closing">, Omit<RowWriterParts, "hook"> {
   readonly hook: LoadHook;
   readonly loading: Loader;
   readonly tasks: TaskRunner;
@@ -47,7 +45,7 @@ export class PeerRows {
     this.#parts = parts;
     const memory = new RowMemory(store, writer);
     const hook = parts.hook.store;
-    const rows = hook && new RowWriter({ ...parts, hook, memory });
+    const rows = hook && new RowWriter({ ...parts, hook });
     const shared: RowKeeperParts = {
       ...parts,
       calls: loading.calls,

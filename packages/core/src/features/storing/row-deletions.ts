@@ -22,8 +22,6 @@ import type { Attempt, Occasion, RowParts } from "./row-parts.ts";
 import { notStored } from "./row-writer.ts";
 import type { RowWriter } from "./row-writer.ts";
 
-export { isLateStore, owesDeletion };
-
 export interface Deletion extends Occasion {
   readonly rows: RowWriter;
   /** Stores the new name of a renamed document, after giving it the content of the old row. */

@@ -2,7 +2,7 @@
 import { lastErasure } from "@yarrow/protocol";
 import type { DocumentRow } from "@yarrow/replica";
 import type { FilledRow } from "../loading/row.ts";
-import { isLateStore, owesDeletion } from "./row-deletions.ts";
+import { isLateStore, owesDeletion } from "./ended-rows.ts";
 import { hashRevision } from "./row-memory.ts";
 import type { RowParts } from "./row-parts.ts";
 

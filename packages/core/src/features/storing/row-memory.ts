@@ -37,7 +37,6 @@ export interface LastStore {
   readonly revision: string;
   /** Random, because revisions can repeat. */
   readonly id: number;
-  readonly beganEmpty?: undefined;
   /** The row on which the stores that led to this revision began. An answer without a revision is `nothing`. */
   readonly beganOn: "nothing" | "blank" | "content";
 }
@@ -78,9 +77,6 @@ export class RowMemory {
   forget(name: string): void {
     this.#own.delete(name);
   }
-
-  /** Only `RowWriter.remember` refers to it, which has no callers. */
-  declare readonly stored: (name: string, last: object) => Promise<void>;
 
   hasStored(document: NamedIncarnation): boolean {
     if (this.lastStore(document.name)?.incarnation === document.incarnation) return true;

@@ -1,4 +1,4 @@
-/** Calls the `store` hook within its time limit, and remembers the revisions that it returns. */
+/** Calls the `store` hook within its time limit. */
 import { inspect } from "node:util";
 import { YarrowError } from "@yarrow/protocol";
 import type { ContentFormat, ContentFormats, ReadOptions } from "../../api/content.ts";
@@ -7,7 +7,6 @@ import type { Counters } from "../../base/counters.ts";
 import { HookErrors, hookErrorMessage } from "../../base/hook-errors.ts";
 import type { LogLine } from "../../base/log.ts";
 import { unlessAborted } from "../../base/unless-aborted.ts";
-import type { NamedIncarnation } from "../../companions/records.ts";
 import { EMPTY_UPDATE } from "../../documents/writer.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import { checkReadOptions } from "../content/options.ts";
@@ -17,15 +16,12 @@ import { LOAD_TIMEOUT_MS } from "../loading/load-limits.ts";
 import { isRevision } from "../loading/row.ts";
 import type { Row } from "../loading/row.ts";
 import { rememberStored } from "../loading/stored-states.ts";
-import { hashRevision } from "./row-memory.ts";
-import type { RowMemory } from "./row-memory.ts";
 import type { Occasion } from "./row-parts.ts";
 
 export interface RowWriterParts {
   readonly hook: Store;
   readonly store: SqliteStore;
   readonly content: PeerContent;
-  readonly memory: RowMemory;
   readonly counters: Pick<Counters, "hookFailures">;
   readonly log: (line: LogLine) => void;
 }
@@ -60,14 +56,6 @@ export class RowWriter {
   /** Errors: YARROW_ROW_NOT_STORED. */
   async remove(name: string, { revision }: Row, type: StoreDeletion["type"], occasion: Occasion): Promise<void> {
     await this.#call(name, occasion, (signal) => ({ type, name, revision, signal }));
-  }
-
-  /** Call it after `write` has replaced `row`. */
-  async remember({ name, incarnation }: NamedIncarnation, row: Row, revision: Revision | undefined): Promise<void> {
-    const { memory } = this.#parts;
-    const last = memory.lastStore(name);
-    const beganEmpty = row.kind === "empty" || (last?.revision === hashRevision(row.revision) && last.beganEmpty);
-    await memory.stored(name, { incarnation, revision: hashRevision(revision), beganEmpty });
   }
 
   async #call(name: string, occasion: Occasion, request: (signal: AbortSignal) => StoreRequest): Promise<unknown> {
