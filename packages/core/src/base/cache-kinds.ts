@@ -84,6 +84,14 @@ export const CACHE_KINDS = {
     sizeMax: 128,
     isSingle: true,
   },
+  "indexed-ids": {
+    holds: "The ids of recently indexed documents, each counted with its document's size but taking about 100 bytes",
+    onMiss: "The document does not stay decoded after it has been indexed",
+    unit: "bytes",
+    sizeMax: 8 * MIB,
+    entriesMax: 1_024,
+    isSingle: true,
+  },
   "indexed-documents": {
     holds: "Decoded documents for the query index, which take about 10 times their counted size",
     onMiss: "The document is decoded again",

@@ -47,6 +47,8 @@ export interface Counters {
   /** Documents written to the query index (projection), and its thread's total working time. */
   projectedDocuments: number;
   projectionMsTotal: number;
+  /** Changed documents that the query index had to decode in full, because they were not in its cache. */
+  projectionCacheMisses?: number;
   /** Event loop delay over the last window. These three are gauges. */
   loopDelayP50Ms: number;
   loopDelayP99Ms: number;
@@ -85,6 +87,7 @@ export function createCounters(): Counters {
     queryMsTotal: 0,
     projectedDocuments: 0,
     projectionMsTotal: 0,
+    projectionCacheMisses: 0,
     loopDelayP50Ms: 0,
     loopDelayP99Ms: 0,
     loopDelayMaxMs: 0,

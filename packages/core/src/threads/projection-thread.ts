@@ -4,6 +4,7 @@
  */
 import { performance } from "node:perf_hooks";
 import { getHeapStatistics } from "node:v8";
+import type { ArrivalSequence } from "@yarrow/replica";
 import Database from "better-sqlite3";
 import { THOROUGH_COLLECTION, collectWhenIdle } from "../base/idle-gc.ts";
 import { lowerThreadPriority } from "../base/lower-priority.ts";
@@ -11,7 +12,11 @@ import { SpaceCaches } from "../base/space-caches.ts";
 import { ServedNames } from "../scopes/served-names.ts";
 import { serveTenants } from "../base/shared-thread.ts";
 import type { Tenant } from "../base/shared-thread.ts";
+import { IndexBudget } from "../features/query/index-budget.ts";
+import type { Touch } from "../features/query/index-demand.ts";
 import { OpenDocuments } from "../features/query/open-documents.ts";
+import { PassPlanner } from "../features/query/pass-planner.ts";
+import type { Demand } from "../features/query/pass-planner.ts";
 import type { ProjectionCommand, ProjectionReport, ProjectionSetup } from "../features/query/projection-message.ts";
 import { ProjectionTable, removeProjection, wipeProjection } from "../features/query/projection-table.ts";
 import { Projector } from "../features/query/projector.ts";
@@ -29,6 +34,11 @@ class PassRunner {
   readonly #caches = new SpaceCaches();
   readonly #documents = new OpenDocuments(this.#caches);
   readonly #textIndexes: TextIndex[];
+  readonly #budget: IndexBudget;
+  readonly #planner: PassPlanner;
+  #lastTouch = 0;
+  /** The end of the log at the last request to scrub or shrink. Neither begins before all of it is projected. */
+  #cleansAfter: ArrivalSequence = 0;
   #table: ProjectionTable | undefined;
   #projector: Projector | undefined;
   #build: number;
@@ -47,6 +57,8 @@ class PassRunner {
     this.#tenant = tenant;
     this.#source = new ReplicaSource(tenant.setup.folder);
     this.#textIndexes = [...tenant.setup.textIndexes];
+    this.#budget = new IndexBudget(tenant.setup.budget);
+    this.#planner = new PassPlanner(this.#budget);
     this.#build = tenant.setup.build;
     this.#names = new ServedNames(tenant.setup.scope);
   }
@@ -88,8 +100,20 @@ class PassRunner {
     } else if (command.kind === "wipe") this.#wiping = "words";
     else if (command.kind === "shrink") this.#isShrinkDue = true;
     else if (command.kind === "fill") this.#textIndexes.push(command.index);
-    else for (const name of command.touched) this.#opened().touch(name);
+    else this.#follow(command.touched, command.demand);
+    if (command.kind === "wipe" || command.kind === "shrink") {
+      this.#cleansAfter = this.#source.lastSequence();
+      this.#planner.hurry(this.#cleansAfter);
+    }
     this.#schedule();
+  }
+
+  #follow(touched: readonly Touch[], demand: Demand): void {
+    for (const [name, number] of touched.filter(([, each]) => each > this.#lastTouch)) {
+      this.#opened().touch(name);
+      this.#lastTouch = Math.max(this.#lastTouch, number);
+    }
+    this.#planner.demand(demand);
   }
 
   #schedule(): void {
@@ -116,24 +140,28 @@ class PassRunner {
 
   #pass(): void {
     const started = performance.now();
-    const { position, more, documents, lastDocument } = this.#opened().pass();
-    const isFilling = this.#opened().fill(this.#textIndexes);
+    const projector = this.#opened();
+    const usedMs = processorMs();
+    const { position, purpose, more, ...progress } = projector.pass(this.#planner);
+    if (purpose === "small" || purpose === "large") this.#budget.spend(purpose, processorMs() - usedMs);
+    const isFilling = projector.fill(this.#textIndexes);
     const { sequence, sweptThrough } = position;
     this.#tenant.report({
       kind: "progress",
+      ...progress,
       build: this.#build,
       sequence,
-      documents,
+      lastTouch: this.#lastTouch,
       damaged: takeDamaged(),
       ms: performance.now() - started,
       sweptThrough,
       unfilled: this.#table!.textIndexes.unfilled,
-      lastDocument,
       done: !more,
     });
     if (more || isFilling) this.#schedule();
-    if (!more) this.#wipe();
-    if (!more || this.#shrinking !== undefined) this.#shrink();
+    const mayClean = sweptThrough === undefined && sequence >= this.#cleansAfter;
+    if (mayClean) this.#wipe();
+    if (mayClean || this.#shrinking !== undefined) this.#shrink();
   }
 
   /** Takes one step after each pass, so that the index stays current meanwhile. */
@@ -196,6 +224,13 @@ class PassRunner {
 lowerThreadPriority(2);
 collectWhenIdle(globalThis.gc);
 serveTenants((tenant: ProjectionTenant) => new PassRunner(tenant).run());
+
+/** This thread's processor time. Where the runtime cannot tell it, waits for the disk count too. */
+function processorMs(): number {
+  if (typeof process.threadCpuUsage !== "function") return performance.now();
+  const { user, system } = process.threadCpuUsage();
+  return (user + system) / 1_000;
+}
 
 function isDamage(code: string): boolean {
   return /^SQLITE_(CORRUPT|NOTADB|IOERR_READ|CONSTRAINT)/.test(code);

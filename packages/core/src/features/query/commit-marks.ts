@@ -22,6 +22,17 @@ export class CommitMarks {
     if (projected < last) this.#marks.push({ first: projected + 1, atMs: nowMs });
   }
 
+  /** The last sequence that is committed. */
+  get last(): ArrivalSequence {
+    return this.#last;
+  }
+
+  /** The last sequence that may have been committed by this time. */
+  committedBy(timeMs: number): ArrivalSequence {
+    const later = this.#marks.find(({ atMs }) => atMs > timeMs);
+    return later === undefined ? this.#last : later.first - 1;
+  }
+
   /** Records that everything up to `sequence` is committed. Returns false if that was already known. */
   committed(sequence: ArrivalSequence, nowMs: number): boolean {
     if (sequence <= this.#last) return false;

@@ -1,29 +1,36 @@
 /**
  * An LRU cache of decoded documents for the query projection. Updating a cached document costs time in proportion to
  * the change rather than to the document. On a miss, the document is read from its stored rows.
+ *
+ * When the edited documents outgrow the cache, each would be evicted before its next use, at a high cost in memory and
+ * garbage collection. A second cache with the same budget therefore holds only ids, and shows whether keeping a document
+ * would have paid the last time. Other documents are kept only while the cache is nearly empty.
  */
 import type { ArrivalSequence, DocumentId, DocumentRow, ReadableDocument } from "@yarrow/replica";
 import type { Cache } from "../../base/cache.ts";
 import type { SpaceCaches } from "../../base/space-caches.ts";
-import { OPEN_BYTES_MIN } from "./query-limits.ts";
+import { OPEN_BYTES_MIN, OPEN_TRIAL_SHARE } from "./query-limits.ts";
 
 export interface OpenDocument {
   readonly document: ReadableDocument;
   readonly incarnation: number;
   readonly sequence: ArrivalSequence;
-  readonly bytes: number;
 }
 
 export class OpenDocuments {
   readonly #open: Cache<DocumentId, OpenDocument>;
+  readonly #recent: Cache<DocumentId, true>;
 
   constructor(caches: SpaceCaches) {
     this.#open = caches.of("indexed-documents");
+    this.#recent = caches.of("indexed-ids", { onRemoved: (id) => this.#open.delete(id) });
   }
 
-  /** A document with more stored bytes is not kept. */
-  get bytesMax(): number {
-    return this.#open.sizeMax;
+  /** Whether a document with this many stored bytes should stay decoded. */
+  isWorthKeeping(id: DocumentId, bytes: number): boolean {
+    const { size, sizeMax } = this.#open;
+    if (bytes < OPEN_BYTES_MIN || bytes > sizeMax) return false;
+    return this.#recent.peek(id) !== undefined || size < OPEN_TRIAL_SHARE * sizeMax;
   }
 
   /**
@@ -36,15 +43,23 @@ export class OpenDocuments {
   }
 
   keep({ id, incarnation, lastSequence }: DocumentRow, bytes: number, document: ReadableDocument): void {
-    if (bytes < OPEN_BYTES_MIN) return;
-    this.#open.set(id, { document, incarnation, sequence: lastSequence, bytes }, bytes);
+    this.drop(id);
+    this.#open.set(id, { document, incarnation, sequence: lastSequence }, bytes);
+    this.#recent.set(id, true, bytes);
+  }
+
+  /** Notes that a changed document was projected without being kept. */
+  remember(id: DocumentId, bytes: number): void {
+    if (bytes >= OPEN_BYTES_MIN) this.#recent.set(id, true, bytes);
   }
 
   clear(): void {
+    this.#recent.clear();
     this.#open.clear();
   }
 
   drop(id: DocumentId): void {
+    this.#recent.delete(id);
     this.#open.delete(id);
   }
 }

@@ -1,6 +1,9 @@
 /** Messages between the main thread and the projection thread. */
 import type { ArrivalSequence, DocumentId } from "@yarrow/replica";
 import type { NameScope } from "../../scopes/served-names.ts";
+import type { BudgetMemory } from "./index-budget.ts";
+import type { Touch } from "./index-demand.ts";
+import type { Demand, PrefixSequences } from "./pass-planner.ts";
 import type { TextIndex, Unfilled } from "./text-indexes.ts";
 
 export interface ProjectionSetup {
@@ -15,14 +18,15 @@ export interface ProjectionSetup {
    * Shared memory holding the id of the document being processed, or 0. It is still readable after the thread has died.
    */
   readonly working: Int32Array;
+  readonly budget: BudgetMemory;
   readonly unreadable: readonly DocumentId[];
   /** The number of the last rebuild that an earlier thread has begun. */
   readonly build: number;
 }
 
 export type ProjectionCommand =
-  /** Catch up with new commits. */
-  | { readonly kind: "follow"; readonly touched: readonly string[] }
+  /** Project the touched documents and the demanded changes. */
+  | { readonly kind: "follow"; readonly touched: readonly Touch[]; readonly demand: Demand }
   /** Fill this full-text index too. */
   | { readonly kind: "fill"; readonly index: TextIndex }
   /** Rebuild the projection from the stored documents. */
@@ -38,13 +42,20 @@ export type ProjectionCommand =
   | { readonly kind: "resume" };
 
 export type ProjectionReport =
-  /** Sent after each pass. `done` means that no document was left to project. */
+  /** Sent after each pass. `done` means that the demand is met, except for what is deferred. */
   | {
       readonly kind: "progress";
       /** The number of the last rebuild that the thread had begun before this pass. */
       readonly build: number;
       readonly sequence: ArrivalSequence;
+      /** How far the awaited prefixes are projected. */
+      readonly reached: PrefixSequences;
+      /** The number of the last touch that this thread has projected. */
+      readonly lastTouch: number;
+      /** Whether changes were left for later to save processor time. */
+      readonly isDeferring: boolean;
       readonly documents: number;
+      readonly cacheMisses: number;
       readonly ms: number;
       /** The documents in which the pass found damage. */
       readonly damaged: readonly string[];
@@ -58,3 +69,5 @@ export type ProjectionReport =
   /** `failure` says why free space remains. */
   | { readonly kind: "shrunk"; readonly failure: string | undefined }
   | { readonly kind: "paused" };
+
+export type Progress = Extract<ProjectionReport, { readonly kind: "progress" }>;

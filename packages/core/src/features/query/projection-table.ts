@@ -25,7 +25,8 @@ export function storedVersion(): number {
 /** How far the projection has caught up. */
 export interface ProjectionPosition {
   /**
-   * The change feed cursor of `sequence`. It shows whether this file still belongs to the replica's current history.
+   * The change feed cursor of the newest snapshot that was read, because documents can be ahead of `sequence`. It shows
+   * whether this file still belongs to the replica's current history.
    */
   readonly cursor: string;
   /** All changes up to this sequence are projected. */

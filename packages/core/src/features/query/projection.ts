@@ -2,7 +2,7 @@
  * Supervises the projection thread from the main thread. It notifies the thread of commits at most once per
  * PROJECTION_INTERVAL_MS unless a query waits, tracks its progress, and restarts it when it dies.
  *
- * 1. At most one `follow` is in flight. While nothing is committed, there are no timers and no messages.
+ * 1. Each `follow` has the whole demand. While the projection is up to date, there are no timers and no messages.
  * 2. If the thread dies or hangs on a document, its successor records that document as unreadable.
  * 3. All peers of a process share the thread. A peer whose document crashed or hung it moves to a second thread, which
  *    is shared by such peers only. The others continue in a new thread at once, without reporting a failure.
@@ -20,8 +20,13 @@ import { startThread } from "../../base/start-thread.ts";
 import { threadHeapMib, youngHeapMib } from "../../base/thread-memory.ts";
 import type { Deadline, Scheduler } from "../../base/scheduler.ts";
 import { CommitMarks } from "./commit-marks.ts";
-import type { ProjectionCommand, ProjectionReport, ProjectionSetup } from "./projection-message.ts";
+import { sharedBudgetMemory } from "./index-budget.ts";
+import { IndexDemand } from "./index-demand.ts";
+import type { CatchUp } from "./index-demand.ts";
+import type { Progress, ProjectionCommand, ProjectionReport, ProjectionSetup } from "./projection-message.ts";
 import {
+  DEFERRAL_MS_MAX,
+  OVERDUE_SHARE,
   PROJECTION_HEAP_MIB,
   PROJECTION_INTERVAL_MS,
   PROJECTION_LEAVE_MS,
@@ -38,8 +43,10 @@ export interface ProjectionOptions {
   readonly names?: ServedNames;
   readonly indexes?: readonly string[];
   readonly lastSequence: ArrivalSequence;
+  /** How long log rows are kept. Default: forever. */
+  readonly historyMs?: number | undefined;
   readonly log: (line: LogLine) => void;
-  readonly onProgress: (documents: number, ms: number, damaged: readonly string[]) => void;
+  readonly onProgress: (progress: Progress) => void;
 }
 
 export type ProjectionState =
@@ -54,7 +61,7 @@ export class Projection {
   readonly #options: ProjectionOptions;
   readonly #working = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   readonly #unreadable = new Set<DocumentId>();
-  readonly #touched = new Set<string>();
+  readonly #demand = new IndexDemand();
   /** The full-text indexes that have been asked for. */
   readonly #textIndexes = new Set<TextIndex>();
   #unfilled: Unfilled = new Map();
@@ -71,7 +78,9 @@ export class Projection {
   #state: ProjectionState = { state: "building", through: 0, last: 0 };
   /** A `follow` or `rebuild` has been sent and has not finished yet. */
   #following = false;
-  #dirty = false;
+  /** The end of the log when the thread last deferred changes, and when it last had such changes left. */
+  #deferredThrough: ArrivalSequence;
+  #delayedThrough: ArrivalSequence = 0;
   readonly #nextPass: Deadline;
   #stuck: NodeJS.Timeout | undefined;
   #retryMs = PROJECTION_RETRY_MIN_MS;
@@ -84,12 +93,12 @@ export class Projection {
   readonly #pausing: (() => void)[] = [];
   /** The number of the last rebuild that was requested, and of the last that the thread has reported on. */
   #builds = 0;
-  /** Counts the passes that have changed rows without a new log entry, as a quarantine does. */
+  /** Counts the passes that have changed rows without moving the position. */
   #revisions = 0;
   #reportedBuild = 0;
   #seen: ArrivalSequence = 0;
-  /** When the last `follow` was sent, on the performance clock. */
-  #followedMs = Number.NEGATIVE_INFINITY;
+  /** The commits that were last offered for indexing in the background, and when, on the scheduler's clock. */
+  #offered = { through: 0, atMs: Number.NEGATIVE_INFINITY };
   #closed = false;
 
   constructor(options: ProjectionOptions) {
@@ -100,12 +109,20 @@ export class Projection {
       pending: () => this.#pending(),
       hurry: (retries) => this.hurry(retries),
     });
+    // The previous process may have left deferred changes.
+    this.#deferredThrough = options.lastSequence;
+    this.#demand.hurry(options.lastSequence);
     this.#follow();
   }
 
   /** All changes up to this sequence are projected. */
   get sequence(): ArrivalSequence {
     return this.#sequence;
+  }
+
+  /** Whether it lacks changes that were deferred on purpose, or that had to wait behind such changes. */
+  get hasDeferred(): boolean {
+    return this.#sequence < this.#delayedThrough;
   }
 
   /** Identifies the projection's content: the same query on the same version gives the same rows. */
@@ -144,21 +161,24 @@ export class Projection {
 
   /** Records that everything up to `sequence` is committed. */
   committed(sequence: ArrivalSequence): void {
-    if (!this.#marks.committed(sequence, performance.now())) return;
-    this.#dirty = true;
-    this.#arm();
+    if (this.#marks.committed(sequence, performance.now()) && !this.#following) this.#arm();
   }
 
-  /** Catches up without waiting for the interval, unless a pass is running. A failed pass waits, except with `retries`. */
+  /** Catches up with all commits so far, regardless of the interval and the budget. A retry waits, except with `retries`. */
   hurry(retries = false): void {
-    if (this.#following || this.#closed || (this.#state.state === "failing" && !retries)) return;
-    this.#nextPass.within(0);
+    if (this.#demand.hurry(this.#marks.last) || !this.#following) this.#followSoon(retries);
+  }
+
+  /** Like {@link hurry}, for the documents under one prefix. The result can change with each report. */
+  catchUp(prefix: string, through: ArrivalSequence): CatchUp {
+    const catchUp = this.#demand.wait(prefix, through, this.#sequence);
+    if (!catchUp.isDone()) this.#followSoon(false);
+    return catchUp;
   }
 
   /** Schedules a document whose rows changed without a new log entry. */
   touch(name: string): void {
-    this.#touched.add(name);
-    this.#dirty = true;
+    this.#demand.touch(name);
     this.#arm();
   }
 
@@ -196,7 +216,7 @@ export class Projection {
     this.#seen = 0;
     this.#unreadable.clear();
     this.#state = { state: "building", through: 0, last: 0 };
-    this.#send({ kind: "rebuild", build: this.#builds, scope: this.#options.names?.scope });
+    this.#send(this.#rebuildCommand());
   }
 
   /** The number of rebuilds that have been requested. */
@@ -240,36 +260,69 @@ export class Projection {
     const { state } = this;
     if (state.state === "failing") return `retrying after a failure (${state.detail})`;
     if (state.state === "building") return "building the index for queries";
-    return this.#dirty || this.#following || this.lagMs() > 0 ? "indexing recent writes" : undefined;
+    return this.#following || this.#isBehind() ? "indexing recent writes" : undefined;
+  }
+
+  #isBehind(): boolean {
+    return this.#sequence < this.#marks.last || this.#demand.hasTouched;
   }
 
   /** Schedules the next `follow`, immediately if the interval has already passed. */
-  #arm(delayMs: number = this.#followedMs + PROJECTION_INTERVAL_MS - performance.now()): void {
-    if (!this.#nextPass.isSet && !this.#following && !this.#closed) this.#nextPass.within(delayMs);
+  #arm(delayMs: number = this.#untilNextOfferMs()): void {
+    if (!this.#nextPass.isSet && !this.#closed) this.#nextPass.within(delayMs);
+  }
+
+  #untilNextOfferMs(): number {
+    return this.#offered.atMs + PROJECTION_INTERVAL_MS - this.#options.scheduler.now();
+  }
+
+  /** The queries of one turn of the event loop share a message. */
+  #followSoon(retries: boolean): void {
+    const awaitsRetry = this.#state.state === "failing" && this.#tenancy === undefined;
+    if (!this.#closed && (retries || !awaitsRetry)) this.#nextPass.within(0);
   }
 
   #follow(): void {
-    this.#followedMs = performance.now();
-    this.#dirty = false;
-    // Repeat a pending rebuild or wipe, because the thread that received it may have died.
-    if (this.#tenancy === undefined && this.#reportedBuild < this.#builds)
-      this.#send({ kind: "rebuild", build: this.#builds, scope: this.#options.names?.scope });
-    if (this.#wiping.length > 0) this.#send({ kind: "wipe" });
-    const touched = [...this.#touched];
-    this.#touched.clear();
-    this.#send({ kind: "follow", touched });
+    if (this.#untilNextOfferMs() <= 0)
+      this.#offered = { through: this.#marks.last, atMs: this.#options.scheduler.now() };
+    this.#send(this.#followCommand());
+  }
+
+  #followCommand(): ProjectionCommand {
+    const deferralMs = Math.min(DEFERRAL_MS_MAX, (this.#options.historyMs ?? Infinity) / 2);
+    // This includes the changes that would become overdue before the next message.
+    const overdue = this.#marks.committedBy(performance.now() + PROJECTION_INTERVAL_MS - OVERDUE_SHARE * deferralMs);
+    const offeredThrough = this.#offered.through;
+    const demand = { ...this.#demand.awaited, offeredThrough, overdueThrough: Math.min(overdue, offeredThrough) };
+    return { kind: "follow", touched: this.#demand.touched, demand };
+  }
+
+  #rebuildCommand(): ProjectionCommand {
+    return { kind: "rebuild", build: this.#builds, scope: this.#options.names?.scope };
   }
 
   #send(command: ProjectionCommand): void {
     if (this.#closed) return;
     this.#following = true;
+    if (this.#tenancy !== undefined) return this.#tenancy.send(command);
     try {
-      this.#tenancy ??= this.#join();
+      this.#tenancy = this.#join();
     } catch (error) {
       // The system may be out of threads for the moment, so retry later.
       return this.#failed(messageOf(error));
     }
-    this.#tenancy.send(command);
+    const unfinished = this.#unfinished();
+    if (!unfinished.some(({ kind }) => kind === command.kind)) this.#tenancy.send(command);
+    for (const each of unfinished) this.#tenancy.send(each);
+  }
+
+  /** The commands for a new thread, because the one that received them may have died. */
+  #unfinished(): ProjectionCommand[] {
+    const commands = this.#reportedBuild < this.#builds ? [this.#rebuildCommand()] : [];
+    commands.push(this.#followCommand());
+    if (this.#wiping.length > 0) commands.push({ kind: "wipe" });
+    if (this.#shrinking.length > 0) commands.push({ kind: "shrink" });
+    return commands;
   }
 
   #join(): Tenancy<ProjectionCommand> {
@@ -281,6 +334,7 @@ export class Projection {
       textIndexes: [...this.#textIndexes],
       scope: this.#options.names?.scope,
       working: this.#working,
+      budget: sharedBudgetMemory(),
       unreadable: [...this.#unreadable],
       build: this.#reportedBuild,
     };
@@ -322,13 +376,16 @@ export class Projection {
     if (report.kind === "wiped") return this.#wiped();
     if (report.kind === "shrunk") return this.#shrunk(report.failure);
     if (report.kind === "paused") return this.#paused();
-    const { build, sequence, sweptThrough, unfilled, lastDocument, documents, ms, damaged, done } = report;
+    const { build, sequence, sweptThrough, unfilled, lastDocument, documents, done } = report;
     // This report was already on its way when the rebuild was requested.
-    if (build < this.#builds) return this.#options.onProgress(documents, ms, damaged);
+    if (build < this.#builds) return this.#options.onProgress(report);
     this.#reportedBuild = build;
     this.#retryMs = PROJECTION_RETRY_MIN_MS;
     if (documents > 0 && sequence === this.#sequence) this.#revisions++;
+    if (report.isDeferring) this.#deferredThrough = this.#marks.last;
+    if (this.#sequence < this.#deferredThrough) this.#delayedThrough = this.#marks.last;
     this.#sequence = sequence;
+    this.#demand.confirm(sequence, report.reached, report.lastTouch);
     this.#marks.projected(sequence, performance.now());
     this.#unfilled = unfilled;
     this.#lastDocument = lastDocument;
@@ -336,9 +393,9 @@ export class Projection {
       sweptThrough === undefined
         ? { state: "ready" }
         : { state: "building", through: sweptThrough, last: lastDocument };
-    this.#options.onProgress(documents, ms, damaged);
+    this.#options.onProgress(report);
     this.#following = !done;
-    if (done && this.#dirty) this.#arm();
+    if (this.#isBehind()) this.#arm();
     this.#wake();
   }
 
@@ -353,7 +410,6 @@ export class Projection {
     if (isCause || this.#reportsAtDeath === this.#reports) return this.#failed(failure);
     this.#reportsAtDeath = this.#reports;
     this.#follow();
-    if (this.#shrinking.length > 0) this.#send({ kind: "shrink" });
   }
 
   /** Retries with exponential backoff. */

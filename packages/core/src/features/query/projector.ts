@@ -3,11 +3,12 @@
  * `projection-thread.ts` drives it.
  *
  * 1. A pass reads one snapshot of the replica, then writes the results and its new position in one transaction. No
- *    projected document is ever older than the stored position.
- * 2. A pass projects each document once, however many of its changes it sees.
+ *    projected document is ever older than the stored position, but any may be newer.
+ * 2. A pass projects each document once, however many of its changes it sees. `pass-planner.ts` chooses them.
  * 3. A sweep visits all documents while the log is also being followed. It runs for the initial build, and after log
  *    rows were pruned before they were seen. It skips documents that are up to date, and resumes after an interruption.
  * 4. A document that cannot be projected is recorded with the reason and does not hold up the others.
+ * 5. A projector whose pass has thrown is not used again. Its successor starts from the stored position.
  */
 import { RECORD_DIRECT_BYTES_MAX, readRoot } from "@yarrow/client/wire";
 import { mergeUpdates } from "@yarrow/replica";
@@ -18,26 +19,32 @@ import { readDocument, storedBytes, unlessDamaged } from "../../documents/reader
 import { ServedNames } from "../../scopes/served-names.ts";
 import { formatCursor, parseCursor } from "../../documents/change-feed.ts";
 import type { OpenDocument, OpenDocuments } from "./open-documents.ts";
+import type { Outcome, PassPlanner, Plan } from "./pass-planner.ts";
 import type { ProjectionError, ProjectionPosition, ProjectionTable } from "./projection-table.ts";
 import {
   DIRECT_UPDATES_MAX,
+  OPEN_BYTES_MIN,
   PASS_BYTES_MAX,
   PASS_DOCUMENTS_MAX,
-  PASS_ROWS_MAX,
+  PASS_REINDEXED_BYTES_MAX,
   PROJECTED_BODY_LENGTH_MAX,
   PROJECTED_DOCUMENT_BYTES_MAX,
+  SMALL_DOCUMENT_BYTES_MAX,
   SWEEP_DOCUMENTS_MAX,
 } from "./query-limits.ts";
 import type { ReplicaSource } from "../../store/snapshots.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
+import { StaleDocuments } from "./stale-documents.ts";
+import type { StaleKind } from "./stale-documents.ts";
 import type { TextIndex } from "./text-indexes.ts";
 
-export interface Pass {
+export interface Pass extends Outcome {
   readonly position: ProjectionPosition;
-  /** Another pass should follow immediately. */
-  readonly more: boolean;
+  readonly purpose: Plan["purpose"];
   /** Documents that this pass wrote or removed. */
   readonly documents: number;
+  /** Changed documents that it had to decode in full, although they were large enough for the cache. */
+  readonly cacheMisses: number;
   /** The highest document id, at which a sweep ends. */
   readonly lastDocument: DocumentId;
 }
@@ -47,6 +54,8 @@ type Announce = (id: DocumentId) => void;
 
 interface Loaded {
   readonly row: DocumentRow;
+  /** Whether the projection has an earlier state of it. */
+  readonly isIndexed: boolean;
   /** The cached document to apply `parts` to. Undefined if `parts` is the whole document. */
   readonly open: OpenDocument | undefined;
   readonly parts: readonly Uint8Array[] | ProjectionError | "gone";
@@ -56,8 +65,7 @@ interface Gathered {
   readonly before: ProjectionPosition;
   readonly loaded: Map<string, Loaded>;
   readonly position: ProjectionPosition;
-  readonly more: boolean;
-  readonly lastDocument: DocumentId;
+  readonly purpose: Plan["purpose"];
 }
 
 export class Projector {
@@ -70,6 +78,9 @@ export class Projector {
   readonly #names: ServedNames;
   readonly #sweepMax: number;
   readonly #touched = new Set<string>();
+  #stale: StaleDocuments;
+  #lastDocument: DocumentId = 0;
+  #cacheMisses = 0;
 
   constructor(
     source: ReplicaSource,
@@ -86,6 +97,7 @@ export class Projector {
     this.#open = open;
     this.#source = source;
     this.#table = table;
+    this.#stale = new StaleDocuments(table.position?.sequence ?? 0);
     this.#unreadable = new Set(unreadable);
     this.#announce = announce;
     // A document that ended the filling of a full-text index already has a row, which must lose its text.
@@ -106,8 +118,10 @@ export class Projector {
     this.#table.transaction(() => this.#table.clear());
   }
 
-  pass(): Pass {
-    const { before, loaded, position, more, lastDocument } = this.#source.read((store) => this.#gather(store));
+  pass(planner: PassPlanner): Pass {
+    this.#cacheMisses = 0;
+    const { before, loaded, position, purpose } =
+      this.#skip(planner) ?? this.#source.read((store) => this.#gather(store, planner));
     const moved = position.sequence !== before.sequence || position.sweptThrough !== before.sweptThrough;
     if (loaded.size > 0 || moved || before !== this.#table.position) {
       this.#table.transaction(() => {
@@ -116,7 +130,16 @@ export class Projector {
       });
     }
     this.#touched.clear();
-    return { position, more, documents: loaded.size, lastDocument };
+    const outcome = planner.finish(this.#stale);
+    return {
+      ...outcome,
+      position,
+      purpose,
+      more: outcome.more || position.sweptThrough !== undefined,
+      documents: loaded.size,
+      cacheMisses: this.#cacheMisses,
+      lastDocument: this.#lastDocument,
+    };
   }
 
   /** Takes one step in filling each of these full-text indexes. Returns true if more steps are needed. */
@@ -131,7 +154,10 @@ export class Projector {
   #position(store: SqliteStore): ProjectionPosition {
     const boots = store.listBoots();
     const sequence = this.#source.lastSequence();
-    const start = (): ProjectionPosition => ({ cursor: formatCursor(boots, sequence), sequence, sweptThrough: 0 });
+    const start = (): ProjectionPosition => {
+      this.#stale = new StaleDocuments(sequence);
+      return { cursor: formatCursor(boots, sequence), sequence, sweptThrough: 0 };
+    };
     const { position } = this.#table;
     if (position === undefined) return start();
     const unpruned = {
@@ -144,42 +170,65 @@ export class Projector {
       return start();
     }
     // Log rows were pruned before they were seen, so only a sweep can find the documents that they changed.
-    return position.sequence < store.prunedThrough() ? start() : position;
+    return this.#stale.readThrough < store.prunedThrough() ? start() : position;
   }
 
-  #gather(store: SqliteStore): Gathered {
+  /** Returns an empty pass if the replica need not be read. */
+  #skip(planner: PassPlanner): Gathered | undefined {
+    const { position } = this.#table;
+    if (position === undefined || position.sweptThrough !== undefined) return undefined;
+    if (this.#touched.size > 0 || planner.needsPass(this.#stale)) return undefined;
+    return { before: position, loaded: new Map(), position, purpose: "small" };
+  }
+
+  #gather(store: SqliteStore, planner: PassPlanner): Gathered {
     const before = this.#position(store);
-    const source = this.#source;
+    const stale = this.#stale;
+    const last = this.#source.lastSequence();
+    stale.readLog(store, last);
+    const isSweeping = before.sweptThrough !== undefined;
+    const { purpose, documents }: Plan = isSweeping
+      ? { purpose: "import", documents: stale.list("", last) }
+      : planner.plan(stale, (name) => this.#kindOf(store, name));
+
     const loaded = new Map<string, Loaded>();
     let bytes = 0;
-    const documentsMax = before.sweptThrough === undefined ? PASS_DOCUMENTS_MAX : this.#sweepMax;
-    const full = (): boolean => loaded.size >= documentsMax || bytes >= PASS_BYTES_MAX;
+    let reindexedBytes = 0;
+    const documentsMax = isSweeping ? this.#sweepMax : PASS_DOCUMENTS_MAX;
+    const reindexedBytesMax = purpose === "import" ? Infinity : PASS_REINDEXED_BYTES_MAX;
+    const full = (): boolean =>
+      loaded.size >= documentsMax || bytes >= PASS_BYTES_MAX || reindexedBytes >= reindexedBytesMax;
     const add = (row: DocumentRow | undefined): void => {
       if (row === undefined || loaded.has(row.name)) return;
-      const one = this.#load(store, row);
+      const projected = this.#table.sequenceOf(row.id);
+      if (projected === row.lastSequence && !this.#touched.has(row.name)) return;
+      const one = this.#load(store, row, projected !== undefined);
       if (typeof one.parts !== "string") for (const part of one.parts) bytes += part.length;
+      if (one.isIndexed) reindexedBytes += storedBytes(row);
       loaded.set(row.name, one);
     };
     for (const name of this.#touched) add(store.readDocument(name));
-    const changes = store.listArrivals(before.sequence, PASS_ROWS_MAX);
-    let sequence = before.sequence;
-    let followed = true;
-    for (const change of changes) {
-      if (full() && !loaded.has(change.name)) {
-        followed = false;
-        break;
-      }
-      const row = loaded.has(change.name) ? undefined : store.readDocument(change.name);
-      if (row !== undefined && this.#table.sequenceOf(row.id) !== row.lastSequence) add(row);
-      ({ sequence } = change);
+    for (const { name } of documents) {
+      // Documents that are edited all the time must leave a part of each pass to the sweep.
+      if (full() || (isSweeping && bytes >= PASS_BYTES_MAX / 2)) break;
+      add(store.readDocument(name));
+      stale.delete(name);
     }
-    if (followed && changes.length < PASS_ROWS_MAX) sequence = Math.max(sequence, source.lastSequence());
-    else followed = false;
-    const { sweptThrough } =
-      before.sweptThrough === undefined ? before : this.#sweep(store, before.sweptThrough, full, add);
-    const position = { cursor: formatCursor(store.listBoots(), sequence), sequence, sweptThrough };
-    const lastDocument = source.lastDocumentId();
-    return { before, loaded, position, more: !followed || sweptThrough !== undefined, lastDocument };
+    const { sweptThrough } = isSweeping ? this.#sweep(store, before.sweptThrough, full, add) : before;
+    const cursor = formatCursor(store.listBoots(), last);
+    this.#lastDocument = this.#source.lastDocumentId();
+    return { before, loaded, position: { cursor, sequence: stale.currentThrough(""), sweptThrough }, purpose };
+  }
+
+  #kindOf(store: SqliteStore, name: string): StaleKind {
+    const row = this.#isServed(name) ? store.readDocument(name) : undefined;
+    if (row === undefined) return "small";
+    if (this.#table.sequenceOf(row.id) === undefined) return "new";
+    return storedBytes(row) <= SMALL_DOCUMENT_BYTES_MAX ? "small" : "large";
+  }
+
+  #isServed(name: string): boolean {
+    return !isReservedName(name) && this.#names.has(name);
   }
 
   #sweep(
@@ -192,16 +241,16 @@ export class Projector {
     const rows = store.listDocumentsById(after, this.#sweepMax);
     for (const row of rows) {
       if (full()) return { sweptThrough };
-      if (this.#table.sequenceOf(row.id) !== row.lastSequence) add(row);
+      add(row);
       sweptThrough = row.id;
     }
     return { sweptThrough: rows.length < this.#sweepMax ? undefined : sweptThrough };
   }
 
-  #load(store: SqliteStore, row: DocumentRow): Loaded {
+  #load(store: SqliteStore, row: DocumentRow, isIndexed: boolean): Loaded {
     const document = readDocument(store, row);
-    const without = (parts: ProjectionError | "gone"): Loaded => ({ row, open: undefined, parts });
-    if (isReservedName(row.name) || !this.#names.has(row.name)) return without("gone");
+    const without = (parts: ProjectionError | "gone"): Loaded => ({ row, isIndexed, open: undefined, parts });
+    if (!this.#isServed(row.name)) return without("gone");
     switch (document.state) {
       case "absent":
       case "deleted":
@@ -213,12 +262,13 @@ export class Projector {
         if (this.#unreadable.has(row.id)) return without("unreadable");
         if (storedBytes(row) > PROJECTED_DOCUMENT_BYTES_MAX) return without("too large");
         const open = this.#touched.has(row.name) ? undefined : this.#open.find(row, store.prunedThrough());
-        return { row, open, parts: unlessDamaged(() => document.parts(open?.sequence)) ?? "damaged" };
+        return { row, isIndexed, open, parts: unlessDamaged(() => document.parts(open?.sequence)) ?? "damaged" };
       }
     }
   }
 
-  #project({ row, open, parts }: Loaded): void {
+  #project(loaded: Loaded): void {
+    const { row, parts } = loaded;
     if (parts === "gone") {
       this.#open.drop(row.id);
       this.#table.remove(row.id);
@@ -227,28 +277,26 @@ export class Projector {
       this.#table.write(row, parts);
     } else {
       this.#announce(row.id);
-      this.#write(row, this.#read(row, parts, open));
+      this.#write(row, this.#read(loaded, parts));
       this.#announce(0);
     }
   }
 
-  #read(
-    row: DocumentRow,
-    parts: readonly Uint8Array[],
-    open: OpenDocument | undefined,
-  ): ReadableContent | ProjectionError {
+  #read({ row, isIndexed, open }: Loaded, parts: readonly Uint8Array[]): ReadableContent | ProjectionError {
+    const bytes = storedBytes(row);
+    const staysOpen = this.#open.isWorthKeeping(row.id, bytes);
     // Drop it first, so that a document left half-updated by an error is not reused.
     this.#open.drop(row.id);
     try {
       const record = open === undefined ? readRecord(row, parts) : undefined;
       if (record !== undefined) return record;
-      // A document that is too large to stay open takes no later updates, and so needs no tombstones.
-      const bytes = storedBytes(row);
-      const staysOpen = bytes <= this.#open.bytesMax;
+      if (open === undefined && isIndexed && bytes >= OPEN_BYTES_MIN) this.#cacheMisses++;
+      // A document that does not stay open takes no later updates, and so needs no tombstones.
       const readable = open?.document ?? new ReadableDocument(staysOpen ? parts : skipTombstones(parts));
       if (open !== undefined) readable.apply(parts);
       const content = readable.read();
       if (staysOpen) this.#open.keep(row, bytes, readable);
+      else if (isIndexed) this.#open.remember(row.id, bytes);
       const tooLarge =
         content.body.length > PROJECTED_BODY_LENGTH_MAX || content.text.length > PROJECTED_BODY_LENGTH_MAX;
       return tooLarge ? "too large" : content;

@@ -13,7 +13,7 @@
 import path from "node:path";
 import { YarrowError } from "@yarrow/protocol";
 import { endOfPrefix, lacksFirstEdit } from "@yarrow/replica";
-import type { ArrivalSequence, Fact, Store } from "@yarrow/replica";
+import type { Fact, Store } from "@yarrow/replica";
 import type { Counters } from "../../base/counters.ts";
 import type { Peer } from "../../api/peer.ts";
 import type { QueryOptions, QueryResult, QueryStatus } from "../../api/query.ts";
@@ -26,6 +26,7 @@ import { requestQuarantine } from "../../documents/reader.ts";
 import { checkSearch, within } from "./check-search.ts";
 import { checkQuery, invalid } from "./check-sql.ts";
 import { FirstBuild } from "./first-build.ts";
+import type { CatchUp } from "./index-demand.ts";
 import type { QueryParams } from "../../api/query.ts";
 import { Projection } from "./projection.ts";
 import type { ProjectionState } from "./projection.ts";
@@ -39,6 +40,7 @@ import type { QueryWork } from "./run-query.ts";
 import { SharedReplies } from "./shared-replies.ts";
 import {
   QUERY_ANSWER_BYTES_MAX,
+  QUERY_DEFERRED_WAIT_MS,
   QUERY_ROWS,
   QUERY_ROWS_MAX,
   QUERY_TIMEOUT_MAX_MS,
@@ -53,6 +55,8 @@ export interface QueriesOptions {
   /** See `PeerOptions.query`. */
   readonly enabled: boolean | undefined;
   readonly indexes: readonly string[];
+  /** The limits that differ from the defaults. */
+  readonly config?: { readonly historyMs?: number } | undefined;
   readonly ephemeral: object | undefined;
   /** Whether the peer has the documents with which it will serve users. */
   readonly hasArrived: () => boolean;
@@ -238,29 +242,46 @@ export class Queries {
     const timer = setTimeout(() => isCatchingUp || extend() || ended.abort(timedOut(timeoutMs)), timeoutMs);
     const onAbort = (): void => ended.abort(options.signal?.reason);
     options.signal?.addEventListener("abort", onAbort, { once: true });
+    /** This wait must not make the query fail, so its timeout starts again afterwards. */
+    const waitUntimed = async (isOver: () => boolean, waitMs: number): Promise<void> => {
+      isCatchingUp = true;
+      await this.#waitUntil(isOver, waitMs, ended.signal);
+      isCatchingUp = false;
+      timer.refresh();
+    };
+    let catchUp: CatchUp | undefined;
     try {
       if (options.after !== undefined) {
         await this.#options.peer.waitFor(options.after, { timeoutMs, signal: ended.signal });
       }
-      const last = this.#options.store.lastSequence();
-      const required = options.after !== undefined || "find" in work ? last : 0;
+      this.#assertOn();
+      const projection = this.#projection ?? this.#open();
+      catchUp = projection.catchUp(prefixOf(work), this.#options.store.lastSequence());
+      const { isDone } = catchUp;
       const textIndexes = textIndexesOf(work);
-      const isDelayed = !this.#isWhole(last, textIndexes) && this.#queue.hasSpace;
-      let mayReplace = true;
-      for (;;) {
-        while (!this.#isWhole(required, textIndexes)) {
-          isWaiting = true;
+      const isBuilt = (): boolean => projection.stateFor([]).state === "ready";
+      const isFilled = (): boolean => projection.stateFor(textIndexes).state === "ready";
+      const isCurrent = (): boolean => isFilled() && isDone();
+      const waitTimed = async (isOver: () => boolean): Promise<void> => {
+        isWaiting = true;
+        while (!isOver()) {
           await this.#advance(textIndexes, ended.signal);
           extend();
-          isWaiting = false;
         }
-        const projection = this.#projection!;
-        if (projection.sequence < last) {
-          // This wait must not make the query fail, so its timeout starts afterwards.
-          isCatchingUp = true;
-          await this.#catchUp(last, (options.timeoutMs ?? QUERY_TIMEOUT_MAX_MS) / 2, ended.signal);
-          isCatchingUp = false;
-          timer.refresh();
+        isWaiting = false;
+      };
+      const needsCurrent = options.after !== undefined || "find" in work;
+      const catchUpMs = (options.timeoutMs ?? QUERY_TIMEOUT_MAX_MS) / 2;
+      const isDelayed = !isCurrent() && this.#queue.hasSpace;
+      let mayReplace = true;
+      for (;;) {
+        if (!isBuilt()) await waitTimed(isBuilt);
+        // This outlasts a restart of the thread, because the data would otherwise be older by the whole deferral.
+        if (!isDone() && projection.hasDeferred) await waitUntimed(isDone, QUERY_DEFERRED_WAIT_MS);
+        if (!isFilled()) await waitTimed(isFilled);
+        if (!isCurrent()) {
+          if (needsCurrent) await waitTimed(isCurrent);
+          else await waitUntimed(() => isCurrent() || projection.state.state === "failing", catchUpMs);
         }
         const { builds } = projection;
         const askedMs = performance.now();
@@ -280,25 +301,20 @@ export class Queries {
         return answerOf(reply, projection, shared ? askedMs : undefined);
       }
     } finally {
+      catchUp?.cancel();
       clearTimeout(timer);
       options.signal?.removeEventListener("abort", onAbort);
     }
   }
 
-  /** Whether the projection is complete, with these full-text indexes, and contains all changes up to `sequence`. */
-  #isWhole(sequence: ArrivalSequence, textIndexes: readonly TextIndex[] = []): boolean {
-    return this.#projection?.stateFor(textIndexes).state === "ready" && this.#projection.sequence >= sequence;
-  }
-
-  /** Waits until the projection has reached `sequence`, but gives up after `waitMs` or when it fails. */
-  async #catchUp(sequence: ArrivalSequence, waitMs: number, ended: AbortSignal): Promise<void> {
+  /** Waits for reports of the projection until the condition holds, but gives up after `waitMs`. */
+  async #waitUntil(isOver: () => boolean, waitMs: number, ended: AbortSignal): Promise<void> {
     const projection = this.#projection!;
     const late = new AbortController();
     const timer = setTimeout(() => late.abort(), waitMs);
     const signal = AbortSignal.any([ended, late.signal]);
     try {
-      while (!this.#isWhole(sequence) && projection.state.state !== "failing" && !signal.aborted) {
-        projection.hurry();
+      while (!isOver() && !signal.aborted) {
         await projection.changed(signal);
         this.#assertOn();
       }
@@ -311,9 +327,8 @@ export class Queries {
   /** Waits for the next pass of the projection. */
   async #advance(textIndexes: readonly TextIndex[], ended: AbortSignal): Promise<void> {
     this.#assertOn();
-    const projection = this.#projection ?? this.#open();
+    const projection = this.#projection!;
     projection.fill(textIndexes);
-    projection.hurry();
     await projection.changed(ended);
     if (this.#closedBy !== undefined) throw this.#closedBy;
     if (ended.aborted)
@@ -328,11 +343,13 @@ export class Queries {
       indexes,
       scheduler,
       lastSequence: store.lastSequence(),
+      historyMs: this.#options.config?.historyMs,
       log,
-      onProgress: (documents, ms, damaged) => {
+      onProgress: ({ documents, cacheMisses, ms, damaged }) => {
         requestQuarantine(store, ...damaged);
         counters.projectedDocuments += documents;
         counters.projectionMsTotal += ms;
+        counters.projectionCacheMisses = (counters.projectionCacheMisses ?? 0) + cacheMisses;
       },
     });
     return this.#projection;
@@ -345,6 +362,12 @@ export class Queries {
       hint: "Start it without --no-query (option query: false), or query another peer.",
     });
   }
+}
+
+/** The answer depends only on the documents under this prefix. */
+function prefixOf(work: QueryWork): string {
+  if ("find" in work) return work.find.prefix;
+  return "search" in work ? work.search.prefix : "";
 }
 
 /** `askedMs` is the time of this request if it shares the result of an earlier one. */

@@ -8,6 +8,27 @@ const MIB = 1024 * KIB;
  * Higher: query results are staler. Lower: frequently written documents cost more processor time.
  */
 export const PROJECTION_INTERVAL_MS = 500;
+/** The share of one core for indexing that nothing waits for, in all spaces together. Lower: SQL queries wait longer. */
+export const BACKGROUND_SHARE = 0.1;
+/** The processor time that such indexing can save up while it is idle. */
+export const BACKGROUND_BURST_MS = 500;
+/** The longest that a change is deferred to stay within that share. Half of the history window applies if it is less. */
+export const DEFERRAL_MS_MAX = 30_000;
+/** A change is overdue after this part of that time. The rest is left for indexing it. */
+export const OVERDUE_SHARE = 0.85;
+/** Documents up to this stored size are cheap to index, and do not wait behind larger ones. */
+export const SMALL_DOCUMENT_BYTES_MAX = 8 * KIB;
+/** This many changed documents count as an import, which is not deferred. */
+export const IMPORT_DOCUMENTS_MIN = 4_096;
+/** With this many changed documents in memory, the log is read no further until some have been projected. */
+export const STALE_DOCUMENTS_MAX = 8_192;
+/** The most prefixes that are brought up to date separately. Queries under further ones wait for all documents. */
+export const AWAITED_PREFIXES_MAX = 256;
+/**
+ * The stored size of the documents that one pass indexes again, except in a build or an import. Higher: a query waits
+ * longer for the running pass. Lower: more transactions.
+ */
+export const PASS_REINDEXED_BYTES_MAX = 256 * KIB;
 /**
  * The most documents, and stored bytes, in one pass of the projection. A pass is one transaction and is held in memory.
  * Higher: more memory.
@@ -24,14 +45,17 @@ export const SWEEP_DOCUMENTS_MAX = 16_384;
 export const FILL_DOCUMENTS_MAX = 1_024;
 /** The memory in which each full-text index gathers the terms of a pass. Lower: more index segments to merge. */
 export const INDEX_BUFFER_BYTES = 8 * MIB;
-/** The most log rows that one pass examines. */
-export const PASS_ROWS_MAX = 8_192;
+/** The most log rows that one pass examines, and how many it reads at a time. */
+export const PASS_ROWS_MAX = 65_536;
+export const LOG_PAGE_ROWS = 2_048;
 /** The largest stored size of a document that is projected. A larger document is recorded as too large. */
 export const PROJECTED_DOCUMENT_BYTES_MAX = 8 * MIB;
 /** The longest JSON text of a projected document, in UTF-16 code units. */
 export const PROJECTED_BODY_LENGTH_MAX = 8 * MIB;
 /** Documents smaller than this are not cached but decoded again on every change. */
 export const OPEN_BYTES_MIN = 1 * KIB;
+/** A document that is indexed for the first time in a while is cached only if less than this part of the cache is used. */
+export const OPEN_TRIAL_SHARE = 1 / 8;
 /** A record with more stored updates is projected through a Y.Doc, which can be cached. */
 export const DIRECT_UPDATES_MAX = 16;
 /** The heap limit of the projection thread. A document that needs more is recorded as unreadable. */
@@ -72,6 +96,8 @@ export const QUERY_PROCESS_AFTER_MS = 250;
  */
 export const QUERY_TIMEOUT_MS = 5_000;
 export const QUERY_TIMEOUT_MAX_MS = 60_000;
+/** How long a query waits for indexing that was deferred, before its other waits and its timeout begin. */
+export const QUERY_DEFERRED_WAIT_MS = 30_000;
 /** The default and the largest number of rows in a result. */
 export const QUERY_ROWS = 1_000;
 export const QUERY_ROWS_MAX = 100_000;

@@ -4,9 +4,12 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import * as Y from "yjs";
 import { LONG } from "../../../../../scripts/test/rounds.ts";
+import { readCacheUsage } from "../../../src/base/cache-accounts.ts";
 import { createPeer } from "../../../src/create-peer.ts";
 import { CommitMarks } from "../../../src/features/query/commit-marks.ts";
+import { IndexBudget, sharedBudgetMemory } from "../../../src/features/query/index-budget.ts";
 import { OpenDocuments } from "../../../src/features/query/open-documents.ts";
+import { PassPlanner } from "../../../src/features/query/pass-planner.ts";
 import { ProjectionTable, wipeProjection } from "../../../src/features/query/projection-table.ts";
 import { Projector } from "../../../src/features/query/projector.ts";
 import { QueryChild } from "../../../src/features/query/query-child.ts";
@@ -14,6 +17,7 @@ import type { QueryReply } from "../../../src/features/query/query-child.ts";
 import {
   COMMIT_MARKS_MAX,
   PASS_DOCUMENTS_MAX,
+  PASS_REINDEXED_BYTES_MAX,
   PROJECTED_BODY_LENGTH_MAX,
 } from "../../../src/features/query/query-limits.ts";
 import { ReplicaSource } from "../../../src/store/snapshots.ts";
@@ -47,9 +51,15 @@ function openProjector(
   return { projector: new Projector(source, table, unreadable, () => undefined, open, undefined, sweepMax), rows };
 }
 
+function everything(): PassPlanner {
+  const planner = new PassPlanner(new IndexBudget(sharedBudgetMemory()));
+  planner.hurry(Infinity);
+  return planner;
+}
+
 function passes(projector: Projector): number {
   let count = 1;
-  while (projector.pass().more) count++;
+  while (projector.pass(everything()).more) count++;
   return count;
 }
 
@@ -116,14 +126,14 @@ describe("the projector", () => {
       good?.doc.getText("t").insert(0, "y");
       await good?.saved();
     }
-    expect(projector.pass()).toMatchObject({ documents: 1, more: false });
+    expect(projector.pass(everything())).toMatchObject({ documents: 1, more: false });
     expect(rows().find(({ name }) => name === "good")?.body).toBe(`{"t":"${"y".repeat(50)}words"}`);
     // It is kept open by now, and only what is new is applied to it.
     good?.doc.getText("t").insert(0, "z");
     await good?.saved();
-    expect(projector.pass()).toMatchObject({ documents: 1, more: false });
+    expect(projector.pass(everything())).toMatchObject({ documents: 1, more: false });
     expect(rows().find(({ name }) => name === "good")?.body).toBe(`{"t":"z${"y".repeat(50)}words"}`);
-    expect(projector.pass()).toMatchObject({ documents: 0, more: false });
+    expect(projector.pass(everything())).toMatchObject({ documents: 0, more: false });
   });
 
   it("[QRY3] builds in bounded passes, goes on where it stood, and sweeps what left the log unseen", LONG, async () => {
@@ -138,7 +148,10 @@ describe("the projector", () => {
       await Promise.all(handles.map((handle) => handle.close()));
     }
     const first = openProjector(data, [], PASS_DOCUMENTS_MAX);
-    expect(first.projector.pass()).toMatchObject({ more: true, position: { sweptThrough: PASS_DOCUMENTS_MAX } });
+    expect(first.projector.pass(everything())).toMatchObject({
+      more: true,
+      position: { sweptThrough: PASS_DOCUMENTS_MAX },
+    });
     const second = openProjector(data);
     expect(passes(second.projector)).toBe(1);
     expect(second.rows()).toHaveLength(names.length);
@@ -160,9 +173,9 @@ describe("the projector", () => {
       peer.writeRecords(Array.from({ length: count }, (_, index) => ({ name: `n${index}`, value: { round } })));
     await writeAll(1);
     const { projector } = openProjector(data);
-    expect(projector.pass()).toMatchObject({ documents: count, more: false });
+    expect(projector.pass(everything())).toMatchObject({ documents: count, more: false });
     await writeAll(2);
-    expect(projector.pass()).toMatchObject({ documents: PASS_DOCUMENTS_MAX, more: true });
+    expect(projector.pass(everything())).toMatchObject({ documents: PASS_DOCUMENTS_MAX, more: true });
   });
 
   it("[QRY2] a document that leaves the cache while its changes are under way is whole nevertheless", async () => {
@@ -182,6 +195,45 @@ describe("the projector", () => {
     expect(rows().map(({ body }) => body)).toEqual(handles.map(({ doc }) => `{"t":"${doc.getText("t").toString()}"}`));
   });
 
+  it("[QRY35] indexes new pages in one pass, and changed ones in short passes", async () => {
+    const data = temporaryFolder();
+    const peer = await startPeer({ data, durability: "normal" });
+    const { projector } = openProjector(data);
+    passes(projector);
+    const handles = await Promise.all([..."abcdef"].map((name) => peer.open(name)));
+    const passesAfter = async (text) => {
+      for (const { doc } of handles) doc.getText("t").insert(0, text);
+      await Promise.all(handles.map((handle) => handle.saved()));
+      return passes(projector);
+    };
+    expect(await passesAfter("x".repeat(PASS_REINDEXED_BYTES_MAX / 2))).toBe(1);
+    expect(await passesAfter("y")).toBe(3);
+  });
+
+  it("[QRY36] keeps documents decoded only while the edited ones fit into the cache", async () => {
+    const data = temporaryFolder();
+    const peer = await startPeer({ data, durability: "normal" });
+    const handles = await Promise.all(Array.from({ length: 12 }, (_, index) => peer.open(`n${index}`)));
+    shrinkCaches(8);
+    const { projector } = openProjector(data);
+    const thirdRound = async (count) => {
+      let misses;
+      for (const _ of [1, 2, 3]) {
+        for (const handle of handles.slice(0, count)) {
+          handle.doc.getText("t").insert(0, "x".repeat(2_000));
+          await handle.saved();
+        }
+        misses = projector.pass(everything()).cacheMisses;
+      }
+      const { size, budget } = readCacheUsage().find(({ name }) => name === "indexed-documents");
+      return { misses, decoded: (8 * size) / budget };
+    };
+    const tooMany = await thirdRound(12);
+    expect(tooMany.misses).toBeGreaterThanOrEqual(11);
+    expect(tooMany.decoded).toBeLessThanOrEqual(1);
+    expect(await thirdRound(6)).toMatchObject({ misses: 0 });
+  });
+
   it("[QRY2] a cached document reads the same as a freshly loaded one", async () => {
     const data = temporaryFolder();
     const peer = await startPeer({ data });
@@ -199,7 +251,7 @@ describe("the projector", () => {
           ?.push([step]);
       });
       await handle.saved();
-      projector.pass();
+      projector.pass(everything());
     }
     const kept = rows();
     projector.clear();
