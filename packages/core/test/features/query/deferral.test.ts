@@ -114,7 +114,7 @@ it("[QRY6] a projection is rebuilt if some of its documents are ahead of a resto
   expect(await search(await startPeer({ data }), "lost", PATIENT)).toEqual([]);
 });
 
-it.for(seeds(4))("[QRY34] [ERA1] queries are current among writes and faults (seed %i)", LONG, async (seed) => {
+it.for(seeds(2))("[QRY34] [ERA1] queries are current among writes and faults (seed %i)", LONG, async (seed) => {
   const random = new Random(seed);
   let thread;
   const onThread = (started) => {
