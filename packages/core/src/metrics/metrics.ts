@@ -475,8 +475,12 @@ export const METRICS = {
   },
   yarrow_projection_lag_seconds: {
     kind: "gauge",
-    help: "How far the query index is behind the replica",
-    worry: "above 1: writes arrive faster than they can be indexed",
+    help: "Age of the oldest change that the query index lacks, including changes that are deferred until a query needs them",
+    worry: "above 30 for minutes: writes arrive faster than they can be indexed",
+  },
+  yarrow_projection_cache_misses_total: {
+    kind: "counter",
+    help: "Changed documents that the query index had to decode in full",
   },
   yarrow_projected_documents_total: { kind: "counter", help: "Documents written to the query index" },
   yarrow_projection_seconds_total: {

@@ -136,6 +136,7 @@ const COUNTED: readonly (readonly [MetricName, (counters: Counters) => number])[
   ["yarrow_query_failures_total", (counters) => counters.queriesFailed],
   ["yarrow_query_seconds_total", (counters) => counters.queryMsTotal / 1_000],
   ["yarrow_projected_documents_total", (counters) => counters.projectedDocuments],
+  ["yarrow_projection_cache_misses_total", (counters) => counters.projectionCacheMisses ?? 0],
   ["yarrow_projection_seconds_total", (counters) => counters.projectionMsTotal / 1_000],
   ["yarrow_loop_blocked_total", (counters) => counters.loopBlocked],
 ];
