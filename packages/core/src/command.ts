@@ -67,6 +67,7 @@ export { storeByUrl } from "./features/storing/store-by-url.ts";
 export { normalOrigin } from "./auth/origins.ts";
 export { checkImport, checkImportState, joinUpdates } from "./documents/prepare-import.ts";
 export { decodeSavedText, SavedTextDecoder } from "./base/text-decoding.ts";
+export { defaultRootCandidates } from "@yarrow/content/default-root";
 export { COPIES_MAX, isProblemPart, lastErasure, readPeerAddress, YarrowError } from "@yarrow/protocol";
 
 /** See `archive/open-archive.ts`, which is loaded on demand. */

@@ -1,6 +1,6 @@
 /** `yarrow show`: prints one document, for reading or for piping to another program. */
 import { text } from "node:stream/consumers";
-import { YarrowError } from "@yarrow/core/command";
+import { YarrowError, defaultRootCandidates } from "@yarrow/core/command";
 import type { DocumentDetail, PastDetail, RootContent } from "@yarrow/core";
 import { Option } from "commander";
 import type { Command } from "commander";
@@ -196,16 +196,16 @@ async function printContent(document: DocumentDetail, format: "text" | "update")
     throw new YarrowError("YARROW_DOCUMENT_DELETED", `"${printable(document.name)}" was deleted and has no content`);
   }
   if (format === "update") return print(document.update);
-  const roots = Object.entries(document.roots);
-  const [only] = roots;
-  if (roots.length > 1) {
-    const names = roots.map(([root]) => printable(root)).join(", ");
+  const roots = Object.keys(document.roots);
+  const [only, ...more] = defaultRootCandidates(roots);
+  if (more.length > 0) {
+    const names = roots.map((root) => printable(root)).join(", ");
     throw usageError(
       `"${printable(document.name)}" has ${roots.length} roots: ${names}`,
       "Choose one with --root NAME.",
     );
   }
-  if (only !== undefined) await printLine(asText(only[1]));
+  if (only !== undefined) await printLine(asText(document.roots[only]!));
 }
 
 /** The stable JSON output, which has everything except the raw update. */

@@ -3,6 +3,7 @@ import { YarrowError } from "@yarrow/protocol";
 import { rootKinds } from "@yarrow/replica/content";
 import type { RootKind } from "@yarrow/replica/content";
 import * as Y from "yjs";
+import { defaultRootCandidates } from "../default-root.ts";
 import type { RootEdit } from "../types.ts";
 import type { SharedType } from "./items.ts";
 import { invalidContent, quoted } from "./nodes.ts";
@@ -60,6 +61,14 @@ export function hasRoot(doc: Y.Doc, given: string | undefined, format: Format): 
   return [...rootKinds(doc)].some(([name, kind]) => name === (given ?? name) && FORMATS[format].kinds.includes(kind));
 }
 
+export function rootsWithContent(doc: Y.Doc): string[] {
+  return [...doc.share]
+    .filter(
+      ([, { _length: length, _map: entries }]) => length > 0 || [...entries.values()].some(({ deleted }) => !deleted),
+    )
+    .map(([name]) => name);
+}
+
 /** The kind as which JSON shows a root that has no kind of its own. */
 export function emptyKind({ _start: start, _map: entries }: SharedType): "map" | "array" {
   return [...entries.values()].some(({ deleted }) => !deleted || start === null) ? "map" : "array";
@@ -84,7 +93,7 @@ export function wrongKind(root: string, kind: RootKind): YarrowError {
 function defaultRoot(kinds: ReadonlyMap<string, RootKind | undefined>, format: Format): string {
   const names = [...kinds.keys()].sort();
   const fitting = names.filter((name) => FORMATS[format].kinds.some((kind) => kind === kinds.get(name)));
-  const [only, ...more] = fitting.length > 0 ? fitting : names;
+  const [only, ...more] = defaultRootCandidates(fitting.length > 0 ? fitting : names);
   if (more.length === 0) return only ?? FORMATS[format].root;
   const message = `the document has several roots; set root to one of ${names.join(", ")}`;
   throw new YarrowError("YARROW_CONFIG_INVALID", message);

@@ -1,4 +1,5 @@
 /** Answers `Peer.authors` from one snapshot of the store, in the worker thread. */
+import { defaultRootCandidates } from "@yarrow/content/default-root";
 import { YarrowError } from "@yarrow/protocol";
 import { loadDoc } from "@yarrow/replica";
 import { skipTombstones } from "@yarrow/replica/content";
@@ -61,7 +62,8 @@ export function readAuthorsJson(...request: Parameters<typeof readAuthors>): Uin
 
 function onlyRoot(name: string, found: readonly string[]): string {
   const roots = [...new Set(found)].sort();
-  if (roots.length <= 1) return roots[0] ?? "";
+  const [only = "", ...more] = defaultRootCandidates(roots);
+  if (more.length === 0) return only;
   const listed = roots.slice(0, 10).map((root) => JSON.stringify(root));
   throw new YarrowError("YARROW_CONFIG_INVALID", `${name} has ${roots.length} roots; choose one: ${listed.join(", ")}`);
 }

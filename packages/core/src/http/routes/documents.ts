@@ -1,4 +1,5 @@
 /** Routes that read, write, delete and erase documents. */
+import { defaultRootCandidates } from "@yarrow/content/default-root";
 import { DOCUMENT_BYTES_MAX, YarrowError } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { z } from "zod";
@@ -294,8 +295,7 @@ async function rootFor({ show, name, query }: RouteContext<{ readonly root?: str
 }> {
   const { kinds: found = {} } = (await show(name, { aspects: ["kinds"] }).catch(ignoreLoss)) ?? {};
   const names = Object.keys(found);
-  if (query.root === undefined && names.length > 1) throw severalRoots(names);
-  const root = query.root ?? names[0] ?? DEFAULT_ROOT;
+  const root = query.root ?? onlyRoot(names) ?? DEFAULT_ROOT;
   const kind = (Object.hasOwn(found, root) ? found[root] : undefined) ?? "text";
   if (kind === "text") return { root, others: names.includes(root) ? [] : names };
   const message = `the root "${root}" of "${name}" is ${kind === "array" ? "an" : "a"} ${kind}, so text cannot be written to it`;
@@ -309,9 +309,7 @@ export function textOf(
   { name, roots: found }: Pick<Described<"roots">, "name" | "roots">,
   root?: string,
 ): string | Uint8Array {
-  const names = Object.keys(found);
-  if (root === undefined && names.length > 1) throw severalRoots(names);
-  const chosen = root ?? names[0];
+  const chosen = root ?? onlyRoot(Object.keys(found));
   return chosen === undefined ? "" : rootText(rootOf({ name, roots: found }, chosen));
 }
 
@@ -321,6 +319,8 @@ function rootOf({ name, roots: found }: Pick<Described<"roots">, "name" | "roots
   throw new YarrowError("YARROW_DOCUMENT_NOT_FOUND", `${name} has no root ${root}`);
 }
 
-function severalRoots(names: readonly string[]): HttpError {
-  return new HttpError(400, `the document has several roots; set root to one of ${names.join(", ")}`);
+function onlyRoot(names: readonly string[]): string | undefined {
+  const [only, ...more] = defaultRootCandidates(names);
+  if (more.length === 0) return only;
+  throw new HttpError(400, `the document has several roots; set root to one of ${names.join(", ")}`);
 }

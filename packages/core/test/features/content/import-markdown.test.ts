@@ -42,3 +42,13 @@ it("[MOV18] needs the right to write, and a peer that has finished its initial s
   expect(await put(joining, "page")).toMatchObject({ status: 503, code: "YARROW_PEER_BUSY" });
   expect([peer.documents(), joining.documents()]).toEqual([[], []]);
 });
+
+it("[MOV23] plain text beside front matter is read and written over HTTP without a root", async () => {
+  const peer = await startPeer({ authorize });
+  for (const root of ["frontMatter", "source"]) await peer.write("page", "Old", { format: "text", root });
+  const headers = { authorization: "Bearer write", "content-type": "text/plain" };
+  await peer.fetch(new Request("http://localhost/documents/page", { method: "PUT", headers, body: "New" }));
+  const response = await peer.fetch(new Request("http://localhost/documents/page?format=text", { headers }));
+  expect(await response.text()).toBe("New");
+  expect((await peer.show("page")).roots).toMatchObject({ frontMatter: { value: "Old" }, source: { value: "New" } });
+});
