@@ -1,4 +1,4 @@
-/** `yarrow import` and `yarrow export` with `--format markdown`. */
+/** `yarrow import` and `yarrow export` with `--format markdown` and `--format text`. */
 import { mkdirSync, readFileSync, readdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { createPeer } from "@yarrow/core";
@@ -8,6 +8,7 @@ import { Workbench } from "./command.ts";
 import { say } from "./say.ts";
 
 const MARKDOWN = { format: "markdown" };
+const AS_TEXT = ["--format", "text"];
 const bench = new Workbench();
 const data = join(bench.folder, "data");
 let peer;
@@ -215,6 +216,90 @@ test("[MOV19] an export lists what files would lack, and writes those only with 
   expect(lossy.lossy).toHaveLength(3);
 });
 
+test("[MOV22] files that rich text cannot hold return from plain text unchanged", async () => {
+  const page = "---\ntitle: Größe\n---\n<Tabs>\n\n!!! tip\n\tBody 🌿 \u00a0\n\n\n* \\[x]  ";
+  const folder = folderWith({
+    "plain.md": page,
+    "a/bom.MD": `\uFEFF${page.replaceAll("\n", "\r\n")}`,
+    "a/wide.markdown": Buffer.from(`\uFEFF${page.replaceAll("\n", "\r")}`, "utf16le"),
+    "empty.md": "",
+  });
+  const rich = await say(["import", folder, "--format", "markdown", "--dry-run", "--data", data]);
+  expect(rich.stderr).toMatch(/skipped 3 files .* --format text/);
+  const run = (...words) => transfer("import", folder, ...AS_TEXT, "--into", "source/", ...words);
+  expect(await run("--dry-run")).toMatchObject({ code: 0, created: 4 });
+  expect(await run()).toMatchObject({ code: 0, created: 4, notes: [] });
+  expect((await peer.show("source/plain")).roots).toEqual({ text: { kind: "text", value: page } });
+  const out = await exported("source/", ...AS_TEXT);
+  expect(out.files).toEqual({
+    "source/plain.md": page,
+    "source/a/bom.md": page,
+    "source/a/wide.md": page,
+    "source/empty.md": "",
+  });
+
+  await peer.write("source/plain", "Edited", { format: "text" });
+  await peer.delete("source/a/bom");
+  expect(reasons((await run()).leftOut)).toEqual({
+    "plain.md": containing("--replace"),
+    "a/bom.MD": containing("deleted"),
+  });
+  expect(await run("--replace")).toMatchObject({ code: 1, created: 0, replaced: 1, equal: 2 });
+});
+
+test("[MOV22] plain text leaves rich text and other roots alone, and lists them", async () => {
+  await transfer("import", folderWith({ "kinds/rich.md": "---\na: 1\n---\nRich" }));
+  await peer.write("kinds/code", "Old", { format: "text", root: "monaco" });
+  const before = await peer.show("kinds/rich");
+  const folder = folderWith({ "kinds/rich.md": "New", "kinds/code.md": "New" });
+  const run = (...words) => transfer("import", folder, ...AS_TEXT, "--replace", ...words);
+  const rich = { "kinds/rich.md": containing("has rich text") };
+  expect(reasons((await run()).leftOut)).toEqual({ ...rich, "kinds/code.md": containing("monaco") });
+  expect(reasons((await run("--root", "monaco")).leftOut)).toEqual(rich);
+  expect((await peer.show("kinds/rich")).fingerprint).toBe(before.fingerprint);
+
+  const ops = [{ insert: "Bold", attributes: { bold: true } }, { insert: "\n" }];
+  await peer.write("kinds/styled", { ops }, { format: "delta", root: "text" });
+  const out = await exported("kinds/", ...AS_TEXT);
+  expect(out.files).toEqual({});
+  expect(reasons(out.ignored)).toEqual({ "kinds/rich": containing("rich text") });
+  expect(reasons(out.leftOut)).toEqual({
+    "kinds/code": containing("in monaco"),
+    "kinds/styled": containing("--lossy"),
+  });
+  expect((await exported("kinds/", ...AS_TEXT, "--root", "monaco")).files).toEqual({ "kinds/code.md": "New" });
+});
+
+test("[MOV23] front matter does not make the default root ambiguous", async () => {
+  const front = "---\nday: Monday\n---\n";
+  await transfer("import", folderWith({ "front/page.md": `${front}On Monday` }));
+  await peer.write("front/page", { find: "Monday", replace: "Friday" }, { format: "replace" });
+  expect(await read("front/page")).toBe("On Friday\n");
+  expect((await peer.authors("front/page")).root).toBe("default");
+  expect((await say(["show", "front/page", ...AS_TEXT, "--data", data])).stdout).toContain("On Friday");
+  expect((await peer.read("front/page", { format: "text" })).content).toBe(front);
+  await peer.write("front/page", "Title", { format: "text", root: "title" });
+  await expect(peer.write("front/page", { find: "On", replace: "By" }, { format: "replace" })).rejects.toThrow(
+    "several roots",
+  );
+});
+
+test("[MOV24] [MOV26] notes name their pages, and do not change the exit code", async () => {
+  const folder = folderWith({ "noted/tip.md": "!!! tip\n    Body" });
+  const imported = await say(["import", folder, "--format", "markdown", "--data", data]);
+  expect(imported).toMatchObject({ code: 0, stdout: "1 created, 0 replaced, 0 equal\n" });
+  expect(imported.stderr).toMatch(/note: noted\/tip\.md: .*\n {2}line 2: the indentation/);
+
+  const node = (type, ...content) => ({ type, content });
+  const lines = ["a", "b"].map((text) => node("paragraph", { type: "text", text }));
+  const table = node("table", node("tableRow", node("tableHeader", ...lines)));
+  await peer.write("noted/table", node("doc", table), { format: "prosemirror", check: false });
+  const named = { code: 0, notes: [{ name: "noted/table" }] };
+  expect(await exported("noted/")).toMatchObject({ ...named, files: { "noted/table.md": containing("yarrow-node") } });
+  const flat = await exported("noted/", "--flatten-tables");
+  expect(flat).toMatchObject({ ...named, files: { "noted/table.md": "| a<br>b |\n| --- |\n" } });
+});
+
 test("[MOV18] mistakes are explained, and change nothing", async () => {
   const folder = folderWith({ "page.md": "Page" });
   const cases = [
@@ -225,6 +310,8 @@ test("[MOV18] mistakes are explained, and change nothing", async () => {
     [["export", folder, "--format", "markdown", "--force"], "already exists"],
     [["export", "-", "--format", "markdown"], "writes a folder"],
     [["export", newPath(), "--format", "markdown", "--full"], "--full cannot be used"],
+    [["export", "-", ...AS_TEXT], "writes a folder"],
+    [["export", newPath(), ...AS_TEXT, "--flatten-tables"], "needs --format markdown"],
     [["export", newPath(), "--lossy"], "need --format markdown"],
   ];
   for (const [words, message] of cases) {

@@ -5,6 +5,8 @@ export { withParseMemory } from "./formats/markdown/parse-memory.ts";
 export { recordFieldPatch } from "./field-patch.ts";
 export { recordFirstPatch } from "./first-patch.ts";
 export { editFile, renderFile } from "./markdown-file.ts";
+export type { MarkdownFile } from "./markdown-file.ts";
+export { editTextFile, renderTextFile } from "./text-file.ts";
 export { restoreBlocks } from "./merge/removed-content.ts";
 export type { LateContent, RemovedIds } from "./merge/removed-content.ts";
 export type { OwnIds } from "./model/draft.ts";

@@ -12,6 +12,7 @@ import { editFragment } from "./diff/edit-fragment.ts";
 import { editValue } from "./diff/edit-value.ts";
 import { EditorSchema } from "./schema/editor-schema.ts";
 import { ITEMS_MAX } from "./limits.ts";
+import { hasBreakTagsAsText } from "./formats/markdown/markdown-checks.ts";
 import { Differences } from "./formats/markdown/markdown-differences.ts";
 import { applyMarkdown } from "./formats/markdown/markdown-edit.ts";
 import { writeMarkdown } from "./formats/markdown/markdown-writer.ts";
@@ -27,6 +28,8 @@ export interface EditedRoot {
   /** If the edit creates the root: the roots that already exist. */
   readonly others: readonly string[];
   readonly warnings?: readonly ContentWarning[] | undefined;
+  /** For a file: the differences that every import accepts. */
+  readonly notes?: readonly ContentWarning[] | undefined;
   /** For a lossy write of Markdown: whether a line end inside a paragraph became a space. */
   readonly joinsLines?: boolean | undefined;
 }
@@ -124,13 +127,15 @@ export function editRoot(doc: Y.Doc, edit: RootEdit, draft: Draft): EditedRoot {
       apply(documentFromJson(value, schema.topNode, (message) => differences.warn(undefined, message)));
       if (differences.warnings.length > 0) return { root, others, warnings: differences.warnings };
     } else {
-      const differences = new Differences(isLossy);
+      const differences = new Differences(isLossy, edit.isFile === true ? "file" : "write");
+      // A document that has the tags as text must stay equal to its file.
+      const skipsBreakTags = differences.isFile && !hasBreakTagsAsText(stored);
       const seed = (): string => idSeed(doc, source);
       const warnings = applyMarkdown(
-        { source, schema, isLossy, seed, differences, lineBreaks: edit.lineBreaks },
+        { source, schema, isLossy, seed, differences, lineBreaks: edit.lineBreaks, skipsBreakTags },
         apply,
       );
-      if (isLossy) return { root, others, warnings, joinsLines: differences.joinsLines };
+      if (isLossy) return { root, others, warnings, notes: differences.notes, joinsLines: differences.joinsLines };
       if (warnings.length > 0) return { root, others, warnings };
     }
   }

@@ -7,24 +7,28 @@ import { rootKinds } from "@yarrow/replica/content";
 import * as Y from "yjs";
 import { editRoot } from "./convert.ts";
 import type { EditedRoot } from "./convert.ts";
+import { FRONT_MATTER_ROOT } from "./default-root.ts";
 import { editText } from "./diff/edit-text.ts";
 import { omissionsOf } from "./formats/markdown/markdown-omissions.ts";
-import { writeMarkdown } from "./formats/markdown/markdown-writer.ts";
+import { flattenTables } from "./formats/markdown/markdown-tables.ts";
+import { writeMarkdownFile } from "./formats/markdown/markdown-writer.ts";
 import { checkText } from "./formats/parse-json.ts";
 import { readFragment } from "./formats/read-fragment.ts";
 import type { Draft } from "./model/draft.ts";
-import type { SharedType } from "./model/items.ts";
 import { countOf, invalidContent, quoted } from "./model/nodes.ts";
-import { chooseRoot } from "./model/roots.ts";
+import type { RichNode } from "./model/nodes.ts";
+import { chooseRoot, rootsWithContent } from "./model/roots.ts";
 import type { RootEdit } from "./types.ts";
 
 export interface MarkdownFile {
   readonly text: string;
   /** What the document has and the file lacks. */
   readonly omissions: readonly string[];
+  /** What the file has in another form than the document. */
+  readonly notes: readonly string[];
 }
 
-const FRONT_MATTER_ROOT = "frontMatter";
+const FLATTENED = "a table was flattened to one header row, single cells and one paragraph in each";
 
 /** YAML, TOML and JSON. After a blank line, `---` is a rule unless a field follows. */
 const DELIMITERS = [
@@ -40,7 +44,7 @@ export function editFile(doc: Y.Doc, edit: RootEdit, draft: Draft): EditedRoot {
   checkText(front, undefined);
   // Blank lines take its place, so that warnings have the line numbers of the file.
   const body = "\n".repeat(countOf(front, "\n")) + source.slice(front.length);
-  const edited = editRoot(doc, { ...edit, source: body }, draft);
+  const edited = editRoot(doc, { ...edit, source: body, isFile: true }, draft);
   if (front === "" && storedFrontMatter(doc) === "") return edited;
   // Without rich text, a read or write that names no root would choose the front matter.
   const fragment = doc.getXmlFragment(edited.root);
@@ -53,7 +57,11 @@ export function editFile(doc: Y.Doc, edit: RootEdit, draft: Draft): EditedRoot {
  * Returns undefined for a document that has other content and no rich text, such as a record. Errors:
  * YARROW_CONTENT_INVALID, YARROW_CONFIG_INVALID.
  */
-export function renderFile(doc: Y.Doc, given: string | undefined): MarkdownFile | undefined {
+export function renderFile(
+  doc: Y.Doc,
+  given: string | undefined,
+  options: { readonly flattenTables?: boolean | undefined } = {},
+): MarkdownFile | undefined {
   const kinds = rootKinds(doc);
   const stored = storedFrontMatter(doc);
   if (stored !== "") kinds.delete(FRONT_MATTER_ROOT);
@@ -62,16 +70,25 @@ export function renderFile(doc: Y.Doc, given: string | undefined): MarkdownFile 
   const root = richRoots.length === 0 ? undefined : chooseRoot(doc, given, "markdown").root;
   if (root !== undefined && !kinds.has(root))
     throw invalidContent(undefined, `the rich text is not in the root ${quoted(root)}, but in ${richRoots.join(", ")}`);
-  const omissions = [...kinds.keys()]
-    .filter((name) => name !== root && hasContent(doc.share.get(name)!))
+  const omissions = rootsWithContent(doc)
+    .filter((name) => name !== root && kinds.has(name))
     .map((name) => `the root ${quoted(name)}`);
   const document = readFragment(root === undefined ? new Y.XmlFragment() : doc.getXmlFragment(root));
-  omissions.push(...omissionsOf(document));
+  const flattened = options.flattenTables === true ? flattenTables(document) : undefined;
+  omissions.push(...omissionsOf(flattened ?? document));
+  const { text, embedded } = writeMarkdownFile(flattened ?? document);
+  const notes = [...new Set(embedded.map((node) => embeddedNote(node, options.flattenTables !== true)))];
+  if (flattened !== undefined) notes.push(FLATTENED);
   // A first line of `---` could be taken for the start of front matter.
-  const body = writeMarkdown(document, "file").replace(/^---\n/, "***\n");
+  const body = text.replace(/^---\n/, "***\n");
   const front = stored === "" || stored.endsWith("\n") || body === "" ? stored : `${stored}\n`;
-  if (frontMatterOf(front + body) === front) return { text: front + body, omissions };
-  return { text: body, omissions: [...omissions, `the root "${FRONT_MATTER_ROOT}", which is not front matter`] };
+  if (frontMatterOf(front + body) === front) return { text: front + body, omissions, notes };
+  return { text: body, omissions: [...omissions, `the root "${FRONT_MATTER_ROOT}", which is not front matter`], notes };
+}
+
+function embeddedNote({ type }: RichNode, offersFlattening: boolean): string {
+  const note = `the node ${quoted(type)} is written as JSON`;
+  return type === "table" && offersFlattening ? `${note}; --flatten-tables writes a Markdown table` : note;
 }
 
 /** Includes the blank lines that follow it. It is empty if the file has none. */
@@ -87,8 +104,4 @@ function frontMatterOf(source: string): string {
 
 function storedFrontMatter(doc: Y.Doc): string {
   return rootKinds(doc).get(FRONT_MATTER_ROOT) === "text" ? doc.getText(FRONT_MATTER_ROOT).toJSON() : "";
-}
-
-function hasContent({ _length: length, _map: entries }: SharedType): boolean {
-  return length > 0 || [...entries.values()].some(({ deleted }) => !deleted);
 }

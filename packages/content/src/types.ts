@@ -66,6 +66,8 @@ export interface RootEdit {
   readonly lossy: boolean | undefined;
   /** For Markdown: a line end inside a paragraph is a line break instead of a space. */
   readonly lineBreaks?: boolean | undefined;
+  /** The source is an imported file, which may have front matter. */
+  readonly isFile?: boolean | undefined;
   /** Set for content that the application has stored, whose links its editor has accepted already. */
   readonly allowsAnyLink?: boolean | undefined;
 }

@@ -24,7 +24,8 @@ import type { Block } from "./help.ts";
 
 interface ExportOptions extends ControlOptions {
   readonly prefix?: string;
-  readonly format: "update" | "jsonl" | "markdown";
+  readonly format: "update" | "jsonl" | "markdown" | "text";
+  readonly flattenTables?: true;
   readonly root?: string;
   readonly lossy?: true;
   readonly from?: string;
@@ -46,13 +47,13 @@ interface Totals {
 export function defineExport(command: Command, end: (code: ExitCode) => void): void {
   command
     .description(
-      "Export each document as one Yjs update, to a JSON Lines file or to a folder with one file per document, or export rich text as Markdown files. Deleted documents are skipped unless you pass --full. The command reads the data " +
+      "Export each document as one Yjs update, to a JSON Lines file or to a folder with one file per document, or export rich or plain text as Markdown files. Deleted documents are skipped unless you pass --full. The command reads the data " +
         "folder directly, so the peer need not be running. Each document is consistent in itself; for a consistent snapshot of all documents, " +
         "export from a backup.",
     )
     .argument(
       "<place>",
-      "JSON Lines file, - for stdout, or a folder with --format update or markdown; it must not exist yet",
+      "JSON Lines file, - for stdout, or a folder with --format update, markdown or text; it must not exist yet",
       pathArgument,
     )
     .option("--from <backup>", "read this backup instead of the data folder", pathArgument)
@@ -65,14 +66,18 @@ export function defineExport(command: Command, end: (code: ExitCode) => void): v
     .addOption(
       choiceOption(
         "--format <format>",
-        "write one line per document (jsonl), or one file per document (update or markdown)",
-        ["jsonl", "update", "markdown"],
+        "write one line per document (jsonl), or one file per document (update, markdown or text)",
+        ["jsonl", "update", "markdown", "text"],
         { json: "jsonl", ndjson: "jsonl", updates: "update", yupdate: "update", md: "markdown" },
       ).default("jsonl"),
     )
     .option("--force", "replace the file if it exists")
     .option("--lossy", "with Markdown, also write documents that have comments, colours or other content that it lacks")
-    .option("--root <name>", "with Markdown, read this root (default: the document's only root with rich text)")
+    .option("--flatten-tables", "with --format markdown, simplify tables that would otherwise be written as JSON")
+    .option(
+      "--root <name>",
+      "with Markdown, read this root (default: text for plain text; otherwise the document's only root with rich text)",
+    )
     .action(async (place: string, options: ExportOptions) => end(await exportAll(place, options)));
   folderOptions(command, "from");
   tlsCaOption(command);
@@ -84,7 +89,8 @@ const helpText: readonly Block[] = [
   "Documents that have lost a part are exported and listed, with --json as {incomplete[]}.",
   'Each line has the form {"name":"notes/today","update":"…"}, where update is a Yjs V1 update in base64.',
   "With --full, lines have the keys name, incarnation, fence, content and companion instead. `yarrow import` merges them as replication would, so deleted documents stay deleted.",
-  "With --format markdown, the document notes/today becomes notes/today.md. Documents without rich text and attached files are ignored and listed. Documents that would lose something are skipped and listed, and the exit code is 1. With --json: {documents, bytes, leftOut[], lossy[], ignored[]}.",
+  "With --format markdown, the document notes/today becomes notes/today.md. Documents without rich text and attached files are ignored and listed. Documents that would lose something are skipped and listed, and the exit code is 1. With --json: {documents, bytes, leftOut[], lossy[], notes[], ignored[]}.",
+  "--format text does the same for documents with plain text, such as those of `yarrow import --format text`.",
   examples(
     "yarrow export notes.jsonl --data ./a",
     "yarrow export ./updates --format update --data ./a --prefix notes/",
@@ -113,7 +119,7 @@ async function exportAll(place: string, options: ExportOptions): Promise<ExitCod
   const fail = (error: unknown): never => {
     throw explain(error, place);
   };
-  if (format === "markdown") return exportMarkdown(place, source, options).catch(fail);
+  if (isMarkdownFolder(format)) return exportMarkdown(place, source, { ...options, format }).catch(fail);
   const target = place === "-" ? stdoutTarget() : await openExport(place, format, force).catch(fail);
   const bar = createProgressBar(options.json ?? false);
   const stop = onStopSignal();
@@ -152,19 +158,24 @@ async function exportAll(place: string, options: ExportOptions): Promise<ExitCod
   return result.damaged.length === 0 ? EXIT_CODES.good : EXIT_CODES.failed;
 }
 
-function checkOptions(place: string, { format, full, lossy, root }: ExportOptions): void {
+function isMarkdownFolder(format: ExportOptions["format"]): format is "markdown" | "text" {
+  return format === "markdown" || format === "text";
+}
+
+function checkOptions(place: string, { format, full, lossy, root, flattenTables }: ExportOptions): void {
   if (full === true && format !== "jsonl") {
     throw new YarrowError("YARROW_USAGE", `--full cannot be used with --format ${format}`, {
       hint: `A file with one ${format === "update" ? "update" : "page"} cannot hold a deletion. Leave out --format.`,
     });
   }
-  if (format === "markdown" && place === "-")
+  if (isMarkdownFolder(format) && place === "-")
     throw usageError(
-      "--format markdown writes a folder",
-      "To print one document, use `yarrow show --format markdown`.",
+      `--format ${format} writes a folder`,
+      `To print one document, use \`yarrow show --format ${format}\`.`,
     );
-  if (format !== "markdown" && (lossy ?? root) !== undefined)
-    throw usageError("--lossy and --root need --format markdown");
+  if (!isMarkdownFolder(format) && (lossy ?? root) !== undefined)
+    throw usageError("--lossy and --root need --format markdown or text");
+  if (format !== "markdown" && flattenTables === true) throw usageError("--flatten-tables needs --format markdown");
 }
 
 const NOT_FULL =

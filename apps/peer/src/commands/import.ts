@@ -29,7 +29,7 @@ import type { Block } from "./help.ts";
 
 interface ImportOptions extends ControlOptions {
   readonly config?: string;
-  readonly format?: "markdown";
+  readonly format?: "markdown" | "text";
   readonly root?: string;
   readonly replace?: true;
   readonly lossy?: true;
@@ -88,14 +88,19 @@ export function defineImport(command: Command, end: (code: ExitCode) => void): v
     )
     .argument(
       "<place>",
-      "JSON Lines file, - for stdin, a *.yupdate file, a folder of such files, another server's store, or a folder with --format markdown",
+      "JSON Lines file, - for stdin, a *.yupdate file, a folder of such files, another server's store, or a folder with --format",
       pathArgument,
     )
     .addOption(choiceOption("--from <kind>", "set the kind of store if it cannot be detected", KINDS))
     .addOption(
-      choiceOption("--format <format>", "import the Markdown files of a folder", ["markdown"], {
-        md: "markdown",
-      }).conflicts(["from", "force"]),
+      choiceOption(
+        "--format <format>",
+        "import the Markdown files of a folder as rich text (markdown) or plain text (text)",
+        ["markdown", "text"],
+        {
+          md: "markdown",
+        },
+      ).conflicts(["from", "force"]),
     )
     .option(
       "--dry-run",
@@ -109,7 +114,7 @@ export function defineImport(command: Command, end: (code: ExitCode) => void): v
     .option("--line-breaks", "with Markdown, keep each line end inside a paragraph as a line break")
     .option(
       "--root <name>",
-      "with Markdown, write the rich text to this root (default: the document's only one, or default)",
+      "with Markdown, write to this root (default: text for plain text; otherwise the document's only one, or default)",
     )
     .addOption(
       new Option(
@@ -120,7 +125,7 @@ export function defineImport(command: Command, end: (code: ExitCode) => void): v
         .default(TIMEOUT_MS, "30s"),
     )
     .action(async (place: string, options: ImportOptions) =>
-      end(await (options.format === "markdown" ? importFolder : importAll)(place, options)),
+      end(await (options.format === undefined ? importAll : importFolder)(place, options)),
     );
   peerOptions(command, "dryRun");
   addHelp(command, ...helpText);
@@ -133,7 +138,8 @@ const helpText: readonly Block[] = [
   "With --json: {documents, bytes, skipped[], leftOut[{name, reason}]}, and for a full export also {deleted, superseded}.",
   "A document that depends on updates which the input lacks is listed as incomplete, and with --json in pending[]. The exit code stays 0, and --dry-run does not detect it.",
   "A document that was deleted on this peer does not accept its old content. It is skipped and listed, and the exit code is 1; use --into to import it under another name. If too few peers confirm a document in time, the import stops with YARROW_COPIES_MISSING. Documents sent until then stay on this peer and replicate later.",
-  "With --format markdown, notes/today.md becomes the document notes/today, if that name has never been used. Equal documents are left alone. Differing, deleted and erased documents, and files that would lose something, are skipped and listed, and the exit code is 1. With --json: {created, replaced, equal, joined, leftOut[], lossy[], ignored[]}.",
+  "With --format markdown or text, notes/today.md becomes the document notes/today, if that name has never been used. Equal documents are left alone. Differing, deleted and erased documents, and files that would lose something, are skipped and listed, and the exit code is 1. With --json: {created, replaced, equal, joined, leftOut[], lossy[], notes[], ignored[]}.",
+  "With --format text, each file becomes one Y.Text with its unchanged source. Documents with rich text are skipped, even with --replace.",
   examples(
     "yarrow import notes.jsonl --data ./a",
     "yarrow import ./updates --data ./a --into restored/",
@@ -155,7 +161,7 @@ async function importFolder(folder: string, options: ImportOptions): Promise<Exi
 async function importAll(place: string, options: ImportOptions): Promise<ExitCode> {
   const { dryRun = false, json = false } = options;
   if ((options.replace ?? options.lossy ?? options.lineBreaks ?? options.root) !== undefined)
-    throw usageError("--replace, --lossy, --line-breaks and --root need --format markdown");
+    throw usageError("--replace, --lossy, --line-breaks and --root need --format markdown or text");
   const done = dryRun
     ? await mergeAll(checkOnly, place, options)
     : await withPeer({ ...options, atOnce: AT_ONCE }, (peer) => importInto(peer, place, options));

@@ -328,7 +328,13 @@ export function joinText(views: readonly View[]): View[] {
   return joined;
 }
 
-function describeChildren(children: readonly View[]): string {
+/** The nodes that a Markdown view embeds as JSON. */
+export function exactNodes({ node, children, isExact }: View): RichNode[] {
+  return isExact ? [node] : children.flatMap(exactNodes);
+}
+
+/** Equal for equal sequences of views. */
+export function describeChildren(children: readonly View[]): string {
   const describe = ({ type, key, text }: View): string => (type === "text" ? `(${key})${text.length}:${text}` : key);
   return joinText(children).map(describe).join("");
 }

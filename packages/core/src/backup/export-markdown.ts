@@ -1,14 +1,21 @@
 /** Exports documents as Markdown files, from the same sources as `export-documents.ts`. */
-import { renderFile } from "@yarrow/content/algorithms";
+import { renderFile, renderTextFile } from "@yarrow/content/algorithms";
+import type { MarkdownFile } from "@yarrow/content/algorithms";
 import { loadDoc } from "@yarrow/replica/content";
 import { messageOf } from "../base/error-message.ts";
 import { exportWithFileCounts } from "./export-documents.ts";
 import type { ExportOptions } from "./export-documents.ts";
 
+interface FileOptions {
+  /** Whether the files are made from rich text, which is the default, or from plain text. */
+  readonly format?: "markdown" | "text" | undefined;
+  readonly root: string | undefined;
+  readonly flattenTables?: boolean | undefined;
+}
+
 export type MarkdownRendering =
-  /** `omissions` names what the document has and the text lacks. */
-  | { readonly kind: "markdown"; readonly text: string; readonly omissions: readonly string[] }
-  /** It has no rich text. */
+  | ({ readonly kind: "markdown" } & MarkdownFile)
+  /** It has no text of the requested kind. */
   | { readonly kind: "other" }
   | { readonly kind: "failed"; readonly reason: string };
 
@@ -23,19 +30,20 @@ export interface ExportedMarkdown {
 export function* exportMarkdown(
   source: string,
   prefix: string,
-  options: ExportOptions & { readonly root: string | undefined },
+  options: ExportOptions & FileOptions,
 ): Generator<ExportedMarkdown, void> {
   for (const { name, state, incomplete, files = 0 } of exportWithFileCounts(source, prefix, options))
-    yield { name, files, rendering: render(state?.update, options.root, incomplete === true) };
+    yield { name, files, rendering: render(state?.update, options, incomplete === true) };
 }
 
-function render(update: Uint8Array | undefined, root: string | undefined, isIncomplete: boolean): MarkdownRendering {
+function render(update: Uint8Array | undefined, options: FileOptions, isIncomplete: boolean): MarkdownRendering {
   if (update === undefined) return { kind: "failed", reason: "it is damaged" };
   try {
-    const file = renderFile(loadDoc([update], new Uint8Array(), { gc: true }), root);
+    const doc = loadDoc([update], new Uint8Array(), { gc: true });
+    const file = options.format === "text" ? renderTextFile(doc, options.root) : renderFile(doc, options.root, options);
     if (file === undefined) return { kind: "other" };
     const lost = isIncomplete ? ["any content that this peer has lost; the document is quarantined"] : [];
-    return { kind: "markdown", text: file.text, omissions: [...file.omissions, ...lost] };
+    return { kind: "markdown", ...file, omissions: [...file.omissions, ...lost] };
   } catch (error) {
     // One document that cannot be converted must not end the export of the others.
     return { kind: "failed", reason: messageOf(error) };

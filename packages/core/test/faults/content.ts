@@ -156,7 +156,7 @@ export async function wrongRichText(sites, ledger) {
       continue;
     }
     for (const { peer, label } of outcomes === undefined ? [] : sites.all) {
-      const { content } = await peer.read(name, MARKDOWN);
+      const { content } = await peer.read(name, { format: outcomes.format ?? "markdown" });
       const isRight = content === outcomes.moved || (content === outcomes.typed && !outcomes.isMoved);
       if (!isRight) violations.push(`rich text: ${name} is ${JSON.stringify(content)} at ${label}`);
     }

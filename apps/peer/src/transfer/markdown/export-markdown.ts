@@ -1,4 +1,4 @@
-/** `yarrow export --format markdown`: writes each document with rich text as a file, in a folder for each part of its name. */
+/** `yarrow export --format markdown` or `text`: writes each page as a file, in a folder for each part of its name. */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { countDocuments, YarrowError } from "@yarrow/core";
@@ -15,6 +15,8 @@ import { Findings } from "./findings.ts";
 import { keepHeapSmall } from "./small-heap.ts";
 
 export interface MarkdownExportOptions {
+  readonly format: "markdown" | "text";
+  readonly flattenTables?: true;
   readonly root?: string;
   readonly lossy?: true;
   readonly json?: boolean | undefined;
@@ -28,6 +30,10 @@ interface OpenFolder {
   readonly taken: Map<string, number>;
 }
 
+const OTHER_CONTENT = {
+  markdown: "it has no rich text",
+  text: "it has rich text or other content, and is not a plain-text page",
+} as const;
 const TOO_LONG = "its name is too long for a file; rename the document";
 const ATTACHED = "`yarrow files get` downloads them";
 
@@ -35,9 +41,9 @@ const ATTACHED = "`yarrow files get` downloads them";
 export async function exportMarkdown(
   place: string,
   { path, prefix = "", spaces = [] }: ExportSource,
-  { root, lossy, json = false }: MarkdownExportOptions,
+  { format, root, flattenTables, lossy, json = false }: MarkdownExportOptions,
 ): Promise<ExitCode> {
-  const documents = (await loadMarkdownExport()).exportMarkdown(path, prefix, { spaces, root });
+  const documents = (await loadMarkdownExport()).exportMarkdown(path, prefix, { spaces, format, root, flattenTables });
   keepHeapSmall();
   const total = countDocuments(path, { spaces });
   const { whole, partial } = await startFolder(place);
@@ -53,7 +59,7 @@ export async function exportMarkdown(
     for (const { name, rendering, files } of documents) {
       if (isStopped) throw new YarrowError("YARROW_BACKUP_FAILED", "the export was interrupted by a signal");
       bar.at("exporting documents", done++, total);
-      if (rendering.kind === "other") findings.add("ignored", { name, reason: "it has no rich text" });
+      if (rendering.kind === "other") findings.add("ignored", { name, reason: OTHER_CONTENT[format] });
       if (rendering.kind === "failed") findings.add("leftOut", { name, reason: rendering.reason });
       if (rendering.kind !== "markdown") continue;
       const differences = rendering.omissions.map((omission) => `the file lacks ${omission}`);
@@ -68,6 +74,12 @@ export async function exportMarkdown(
         totals.bytes += Buffer.byteLength(rendering.text);
         if (differences.length > 0)
           findings.add("lossy", { name, reason: "Markdown cannot hold all of it", differences });
+        if (rendering.notes.length > 0)
+          findings.add("notes", {
+            name,
+            reason: "Markdown has no syntax for a part of it",
+            differences: rendering.notes,
+          });
         if (files > 0) findings.add("ignored", { name, reason: `its attached files (${files}); ${ATTACHED}` });
       } else findings.add("leftOut", { name, reason: TOO_LONG });
     }

@@ -6,11 +6,12 @@ import { printable } from "../../terminal/paint.ts";
 import type { ProgressBar } from "../../terminal/progress-bar.ts";
 
 /**
- * - `ignored`: it is not Markdown or rich text, so the command does not apply to it.
+ * - `ignored`: it is another kind of file or document, so the command does not apply to it.
  * - `leftOut`: it should have been transferred and was not, which fails the command.
  * - `lossy`: it was transferred with differences, as `--lossy` allows.
+ * - `notes`: it was transferred with differences that do not need `--lossy`.
  */
-type Kind = "ignored" | "leftOut" | "lossy";
+type Kind = "ignored" | "leftOut" | "lossy" | "notes";
 
 export interface Finding {
   /** The document, in an export. In an import, absent for a file that is ignored. */
@@ -20,14 +21,19 @@ export interface Finding {
   readonly differences?: readonly string[];
 }
 
-const LABELS: Readonly<Record<Kind, string>> = { ignored: "ignored", leftOut: "skipped", lossy: "lossy" };
+const LABELS: Readonly<Record<Kind, string>> = {
+  ignored: "ignored",
+  leftOut: "skipped",
+  lossy: "lossy",
+  notes: "note",
+};
 
 /** Prints each finding at once, and keeps it only for `--json`. */
 export class Findings {
   readonly #json: boolean;
   readonly #bar: ProgressBar;
-  readonly #counts: Record<Kind, number> = { ignored: 0, leftOut: 0, lossy: 0 };
-  readonly #kept: Record<Kind, Finding[]> = { ignored: [], leftOut: [], lossy: [] };
+  readonly #counts: Record<Kind, number> = { ignored: 0, leftOut: 0, lossy: 0, notes: 0 };
+  readonly #kept: Record<Kind, Finding[]> = { ignored: [], leftOut: [], lossy: [], notes: [] };
 
   constructor(json: boolean, bar: ProgressBar) {
     this.#json = json;

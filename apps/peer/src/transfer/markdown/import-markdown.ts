@@ -1,4 +1,4 @@
-/** `yarrow import --format markdown`: sends each Markdown file of a folder to the peer, which decides what to store. */
+/** `yarrow import --format markdown` or `text`: sends a folder's Markdown files to the peer, which decides what to store. */
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { YarrowError, messageOf } from "@yarrow/core/command";
@@ -15,6 +15,7 @@ import { readMarkdown, walkFolder } from "./read-folder.ts";
 import { keepHeapSmall } from "./small-heap.ts";
 
 export interface MarkdownImportOptions extends PeerTarget {
+  readonly format?: "markdown" | "text";
   readonly prefix?: string;
   readonly into?: string;
   readonly root?: string;
@@ -69,10 +70,11 @@ const OF_ONE_FILE: readonly string[] = [
 export async function importMarkdown(folder: string, options: MarkdownImportOptions): Promise<ExitCode> {
   const { prefix = "", into = "", dryRun = false, json = false } = options;
   keepHeapSmall();
-  const total = await countFiles(folder, prefix);
+  const total = await countFiles(folder, options);
   const bar = createProgressBar(json);
   const findings = new Findings(json, bar);
   const totals: Totals = { created: 0, replaced: 0, equal: 0, joined: 0 };
+  let inexactFiles = 0;
 
   async function* readFiles(): AsyncGenerator<MarkdownFile, void> {
     let done = 0;
@@ -94,11 +96,15 @@ export async function importMarkdown(folder: string, options: MarkdownImportOpti
   const importFile = async (peer: ControlClient, markdown: MarkdownFile): Promise<void> => {
     const { name, file } = markdown;
     try {
-      record(await send(peer, markdown, options), markdown, totals, findings);
+      const answer = await send(peer, markdown, options);
+      if (answer.outcome === "lossy") inexactFiles += 1;
+      record(answer, markdown, totals, findings);
     } catch (error) {
       if (!(error instanceof YarrowError)) throw error;
       if (error.message.startsWith("method not allowed"))
         throw usageError("the peer runs an earlier release, which cannot import Markdown files", "Upgrade the peer.");
+      if (error.message.startsWith("unknown parameter format"))
+        throw usageError("the peer runs an earlier release, which cannot import plain text", "Upgrade the peer.");
       if (!OF_ONE_FILE.includes(error.code)) throw error;
       findings.add("leftOut", { name, file, reason: error.message });
     }
@@ -121,17 +127,18 @@ export async function importMarkdown(folder: string, options: MarkdownImportOpti
     throw error;
   }
   if (totals.joined > 0 && !json) process.stderr.write(joinedNote(totals.joined));
+  if (inexactFiles > 0 && !json) process.stderr.write(skippedNote(inexactFiles));
   const summary = `${totals.created} created, ${totals.replaced} replaced, ${totals.equal} equal`;
   return findings.report(totals, dryRun ? `dry run: ${summary}` : summary);
 }
 
 /** Errors: YARROW_USAGE if there is nothing to import. */
-async function countFiles(folder: string, prefix: string): Promise<number> {
+async function countFiles(folder: string, { format, prefix = "" }: MarkdownImportOptions): Promise<number> {
   const found = statSync(folder, { throwIfNoEntry: false });
   if (found === undefined && folder !== "-") throw usageError(`${folder} does not exist`);
   if (found?.isDirectory() !== true) {
     const hint = "Unpack an archive first. To store a single file, use `yarrow write`.";
-    throw usageError(`--format markdown needs a folder, and ${folder} is not one`, hint);
+    throw usageError(`--format ${format} needs a folder, and ${folder} is not one`, hint);
   }
   let total = 0;
   for await (const { kind } of walkFolder(folder, prefix)) if (kind !== "ignored") total += 1;
@@ -143,19 +150,28 @@ async function countFiles(folder: string, prefix: string): Promise<number> {
 
 function send(peer: ControlClient, { name, text }: MarkdownFile, options: MarkdownImportOptions): Promise<Answer> {
   const { root, replace, lossy, lineBreaks, dryRun, timeout: timeoutMs } = options;
-  const query = { root, replace, lossy, lineBreaks, dryRun, timeoutMs };
+  // Peers of release 0.11 reject this parameter.
+  const format = options.format === "text" ? options.format : undefined;
+  const query = { format, root, replace, lossy, lineBreaks, dryRun, timeoutMs };
   return peer.ask("PUT /import/{name}", { name, query, body: text, headers: { "content-type": "text/markdown" } });
 }
 
 function record(answer: Answer, { name, file }: MarkdownFile, totals: Totals, findings: Findings): void {
-  const { outcome, warnings, joinsLines } = answer;
-  const differences = warnings.map(({ line, message }) => `line ${line}: ${message}`);
+  const { outcome, warnings, notes = [], joinsLines } = answer;
+  const differences = warnings.map(describe);
   switch (outcome) {
     case "created":
     case "replaced":
     case "equal":
       totals[outcome] += 1;
       if (joinsLines && outcome !== "equal") totals.joined += 1;
+      if (notes.length > 0)
+        findings.add("notes", {
+          name,
+          file,
+          reason: "the document has parts of it in another form",
+          differences: notes.map(describe),
+        });
       if (differences.length === 0) return;
       return findings.add("lossy", { name, file, reason: "the document has the closest match", differences });
     case "lossy":
@@ -165,6 +181,14 @@ function record(answer: Answer, { name, file }: MarkdownFile, totals: Totals, fi
     case "erased":
       return findings.add("leftOut", { name, file, reason: REASONS[outcome] });
   }
+}
+
+function describe({ line, message }: Answer["warnings"][number]): string {
+  return `line ${line}: ${message}`;
+}
+
+function skippedNote(files: number): string {
+  return `skipped ${count(files, "file")} that rich text cannot hold; --format text imports files unchanged, as plain text\n`;
 }
 
 function joinedNote(files: number): string {

@@ -1,7 +1,9 @@
 /** Finds Markdown that the tokenizer would otherwise drop or turn into something else without notice. */
 import type { Token } from "markdown-it";
 import type { Differences } from "./markdown-differences.ts";
-import { quoted } from "../../model/nodes.ts";
+import { isSafeFootnote } from "./markdown-verbatim.ts";
+import { countOf, quoted } from "../../model/nodes.ts";
+import type { RichNode } from "../../model/nodes.ts";
 
 export interface FrontMatter {
   readonly language: string;
@@ -24,6 +26,9 @@ const FRONT_MATTER = [
     field: /^(?:[\p{L}\p{M}\p{N}_.-]+|"[^"\n]+")[ \t]*=/mu,
   },
 ];
+
+/** The first line of a MkDocs note or tab, or a shortcode, to which the indented lines below it belong. */
+const OWNS_INDENTED_LINES = /^(?:!!!|\?\?\?|===|\{\{)/;
 
 /** CommonMark reads YAML front matter as a rule followed by a heading, and TOML front matter as a paragraph. */
 export function findFrontMatter(source: string): FrontMatter | undefined {
@@ -55,10 +60,57 @@ export function checkReferences(tokens: readonly Token[], used: ReadonlySet<unkn
     if (defined.has(label) || !used.has(label)) {
       const problem = `the link definition ${quoted(label.toLowerCase())} is ${defined.has(label) ? "repeated" : "not used"}`;
       const hint = "Remove the definition, or use it in a link.";
-      differences.lose((map?.[0] ?? 0) + 1, `${problem}, so it cannot be stored`, "it was left out", hint);
+      const line = (map?.[0] ?? 0) + 1;
+      if (differences.isFile && defined.has(label)) differences.note(line, `${problem}; the first one applies`);
+      else differences.lose(line, `${problem}, so it cannot be stored`, "it was left out", hint);
     }
     defined.add(label);
   }
+}
+
+/** Indentation has a meaning in other dialects, which an export cannot restore. */
+export function checkIndentation(tokens: readonly Token[], differences: Differences): void {
+  for (const [index, { type, content, map }] of tokens.entries()) {
+    if (type !== "inline" || map === null) continue;
+    const lineEnd = content.search(/\n[ \t]/);
+    if (lineEnd >= 0) {
+      const line = map[0] + countOf(content.slice(0, lineEnd), "\n") + 2;
+      differences.note(line, "the indentation inside this paragraph was removed");
+    }
+    const next = tokens[index + 2];
+    if (next?.type === "code_block" && OWNS_INDENTED_LINES.test(content))
+      differences.note(next.map![0] + 1, "the indentation was removed, and these lines became a code block");
+  }
+}
+
+/** A footnote is stored as text. An export restores it if it has one line, so a file then loses nothing. */
+export function checkFootnote(
+  lines: readonly string[],
+  note: Token,
+  next: Token | undefined,
+  differences: Differences,
+): void {
+  const [index = 0] = note.map ?? [];
+  const nextIndex = next?.type === "footnote" ? undefined : next?.map?.[0];
+  const indentAt = (at: number): number => (lines[at] ?? "").search(/\S/);
+  const isIndented = next?.type === "code_block" || indentAt(nextIndex ?? index) > indentAt(index);
+  const continues = isIndented || nextIndex === index + 1;
+  const line = index + 1;
+  if (differences.isFile && !continues && isSafeFootnote(note.content))
+    differences.note(line, "the footnote was stored as text");
+  else
+    differences.lose(line, "footnotes cannot be stored in rich text", "it became text", "Move the note into the text.");
+}
+
+/** Whether HTML consists of nothing but `<br>` tags. */
+export function isOnlyBreakTags(html: string): boolean {
+  return html.includes("<") && html.replaceAll(/<br\s*\/?>/gi, "").trim() === "";
+}
+
+/** Whether such tags are stored as the text of a paragraph, as a lossy import of release 0.11 stores them. */
+export function hasBreakTagsAsText({ type, content }: RichNode): boolean {
+  if (type !== "paragraph") return content.some(hasBreakTagsAsText);
+  return content.every(({ marks }) => marks.length === 0) && isOnlyBreakTags(content.map(({ text }) => text).join(""));
 }
 
 /** GitHub's table syntax ignores the cells of a row that exceed the number of columns. */

@@ -6,25 +6,30 @@ import { Differences, offeringLossy } from "./markdown-differences.ts";
 import { fitToSchema } from "./markdown-lossy.ts";
 import { toEditorNodes } from "./markdown-naming.ts";
 import { parseMarkdown } from "./markdown-parser.ts";
+import type { MarkdownTarget } from "./markdown-parser.ts";
 import type { RichNode } from "../../model/nodes.ts";
 
-export interface MarkdownWrite {
+export interface MarkdownWrite extends Pick<MarkdownTarget, "lineBreaks" | "skipsBreakTags"> {
   readonly source: string;
   readonly schema: EditorSchema;
   readonly isLossy: boolean;
   /** See {@link toEditorNodes}. */
   readonly seed: () => string;
-  readonly lineBreaks?: boolean | undefined;
   /** Default: the differences of a whole text. */
   readonly differences?: Differences;
 }
 
 /** `apply` edits the document and checks the edit against the schema. Errors: those of the parser and of `apply`. */
 export function applyMarkdown(write: MarkdownWrite, apply: (wanted: RichNode) => void): ContentWarning[] {
-  const { source, schema, isLossy, seed, lineBreaks } = write;
+  const { source, schema, isLossy, seed, lineBreaks, skipsBreakTags } = write;
   const image = schema.nodeTypeOf("image");
   // With `check=false` the schema may lack images. They are then blocks, as in Tiptap.
-  const target = { hasBlockImages: image?.isBlock ?? !isLossy, hasFlatLists: schema.isBlockNote, lineBreaks };
+  const target = {
+    hasBlockImages: image?.isBlock ?? !isLossy,
+    hasFlatLists: schema.isBlockNote,
+    lineBreaks,
+    skipsBreakTags,
+  };
   const differences = write.differences ?? new Differences(isLossy);
   const parsed = parseMarkdown(source, target, differences);
   try {

@@ -10,7 +10,15 @@ export interface Style {
   readonly italic: "*" | "_";
   /** Whether math, wiki links, bare URLs and alerts are left unescaped. */
   readonly isVerbatim: boolean;
+  /** The special characters that get no backslash. With a line feed among them, a line break is two spaces. */
+  readonly unescaped: string;
 }
+
+/** In order of preference. Asterisks also work inside words. Underscores are needed where italic and bold overlap. */
+export const STYLES: readonly Style[] = [true, false].flatMap((isVerbatim): Style[] => [
+  { italic: "*", isVerbatim, unescaped: "" },
+  { italic: "_", isVerbatim, unescaped: "" },
+]);
 
 /** `open` and `close` are emphasis delimiters. `syntax` is other markup, which must not be altered. */
 interface Piece {
@@ -21,12 +29,18 @@ interface Piece {
 /** Marks that cover the same text are nested in this order, outermost first. */
 const NESTING = ["link", "strike", "bold", "italic"];
 const SPECIAL = /[\\*`[\]~]|<(?! )|&(?=#?\w{1,32};)|(?<![\p{L}\p{N}])_|_(?![\p{L}\p{N}])/gu;
+/** A backslash before any other character than ASCII punctuation stands for itself. */
+const NOT_ESCAPABLE = /[^!-/:-@[-`{-~\r\n]/;
 const BLOCK_START = /^(?:[>=|:-]|#(?=#*(?: |\t|$))|\+(?=[ \t+]|$))/;
+const LIST_DELIMITER = /(?<=^\d{1,9})[.)](?=[ \t]|$)/;
 const PUNCTUATION = /[\p{P}\p{S}]/u;
 const WORD_CHARACTER = /[^\s\p{P}\p{S}]/u;
 
-/** `lineBreak` is `<br>` where Markdown allows only one line. */
-export function writeInline(children: readonly View[], { italic, isVerbatim }: Style, lineBreak = "\\\n"): string {
+/** In a heading or a cell, which `isOneLine`, a line break is `<br>`. */
+export function writeInline(children: readonly View[], style: Style, isOneLine = false): string {
+  const { italic, unescaped } = style;
+  const lineEnd = unescaped.includes("\n") ? "  \n" : "\\\n";
+  const lineBreak = isOneLine ? "<br>" : lineEnd;
   const views = joinText(children);
   const pieces: Piece[] = [];
   const open: MarkView[] = [];
@@ -46,9 +60,10 @@ export function writeInline(children: readonly View[], { italic, isVerbatim }: S
       open.push(mark);
       delimit("open", mark);
     }
-    if (view !== undefined) pieces.push(writeView(view, isVerbatim, lineBreak));
+    if (view !== undefined) pieces.push(writeView(view, style, lineBreak));
   }
-  for (const [index, piece] of pieces.entries()) if (piece.kind === "text") escapeEdges(pieces, index, piece);
+  for (const [index, piece] of pieces.entries())
+    if (piece.kind === "text") escapeEdges(pieces, index, piece, unescaped);
   for (const index of pieces.keys()) makeFlanking(pieces, index);
   return pieces.map(({ source }) => source).join("");
 }
@@ -64,42 +79,46 @@ function extent(views: readonly View[], start: number, mark: MarkView): number {
   return length;
 }
 
-function writeView(view: View, isVerbatim: boolean, lineBreak: string): Piece {
+function writeView(view: View, { isVerbatim, unescaped }: Style, lineBreak: string): Piece {
   const { type, role, roleAttrs: attrs, text, marks, isExact, node } = view;
   if (hasMark(marks, "code")) return { kind: "syntax", source: codeSpan(text) };
-  if (isText(view))
-    return { kind: "text", source: isVerbatim ? escapeAround(text) : escapeFully(text, hasMark(marks, "link")) };
+  if (isText(view)) {
+    const source = isVerbatim ? escapeAround(text, unescaped) : escapeFully(text, unescaped, hasMark(marks, "link"));
+    return { kind: "text", source };
+  }
   if (isExact) {
     const json = escapeIn(JSON.stringify(toJson(node)), /[\\']/g);
-    return { kind: "syntax", source: `![${escape(type)}](${EMBED}: '${json}')` };
+    return { kind: "syntax", source: `![${escape(type, "")}](${EMBED}: '${json}')` };
   }
   if (role === "hardBreak") return { kind: "syntax", source: lineBreak };
   const alt = typeof attrs["alt"] === "string" ? attrs["alt"] : "";
-  return {
-    kind: "syntax",
-    source: `![${isVerbatim ? escape(alt) : escapeFully(alt, true)}](${target(attrs["src"], attrs)})`,
-  };
+  const description = isVerbatim ? escape(alt, unescaped) : escapeFully(alt, unescaped, true);
+  return { kind: "syntax", source: `![${description}](${target(attrs["src"], attrs)})` };
 }
 
-function escape(text: string): string {
-  return text.replaceAll(SPECIAL, "\\$&").replaceAll(/[\r\n]/g, entity);
+function escape(text: string, unescaped: string): string {
+  const write = (character: string, at: number): string => {
+    const isBare = unescaped.includes(character) && (character !== "\\" || NOT_ESCAPABLE.test(text[at + 1] ?? ""));
+    return isBare ? character : `\\${character}`;
+  };
+  return text.replaceAll(SPECIAL, write).replaceAll(/[\r\n]/g, entity);
 }
 
 /** Escapes everything but verbatim syntax. */
-function escapeAround(text: string): string {
+function escapeAround(text: string, unescaped: string): string {
   let [written, from] = ["", 0];
   for (const { index } of text.matchAll(VERBATIM_START)) {
     const found = index < from ? undefined : verbatimAt(text, index);
     if (found?.isSafe !== true || /[\r\n]/.test(found.text)) continue;
-    written += escape(text.slice(from, index)) + found.text;
+    written += escape(text.slice(from, index), unescaped) + found.text;
     from = index + found.text.length;
   }
-  return written + escape(text.slice(from));
+  return written + escape(text.slice(from), unescaped);
 }
 
 /** Also prevents the text from being read as math, which `\[` and `\]` can delimit. */
-function escapeFully(text: string, isInBrackets: boolean): string {
-  return escape(text)
+function escapeFully(text: string, unescaped: string, isInBrackets: boolean): string {
+  return escape(text, unescaped)
     .replaceAll("$", "\\$")
     .replaceAll("\\]", isInBrackets ? entity("]") : "]");
 }
@@ -132,11 +151,11 @@ function codeSpan(text: string): string {
 }
 
 /** Escapes what is special only at the start of a line, or next to a delimiter or a link. */
-function escapeEdges(pieces: readonly Piece[], index: number, piece: Piece): void {
+function escapeEdges(pieces: readonly Piece[], index: number, piece: Piece, unescaped: string): void {
   const [before, after] = [pieces[index - 1], pieces[index + 1]];
-  const startsLine = before === undefined || before.source === "\\\n";
-  if (startsLine)
-    piece.source = piece.source.replace(BLOCK_START, "\\$&").replace(/^(\d{1,9})([.)](?:[ \t]|$))/, "$1\\$2");
+  const startsLine = before === undefined || before.source.endsWith("\n");
+  const write = (character: string): string => (unescaped.includes(character) ? character : `\\${character}`);
+  if (startsLine) piece.source = piece.source.replace(BLOCK_START, write).replace(LIST_DELIMITER, write);
   if (startsLine || before?.kind === "open") piece.source = piece.source.replace(/^\s/, entity);
   if (after?.kind === "close") piece.source = piece.source.replace(/\s$/, entity);
   if (after?.source === "[" && piece.source.endsWith("!")) piece.source = `${piece.source.slice(0, -1)}\\!`;

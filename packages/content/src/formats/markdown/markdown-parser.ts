@@ -8,7 +8,14 @@
 import type { Token } from "markdown-it";
 import { LINK_CHARACTERS_MAX, NODES_MAX } from "../../limits.ts";
 import { checkParseMemory } from "./parse-memory.ts";
-import { checkReferences, checkTableRow, findFrontMatter } from "./markdown-checks.ts";
+import {
+  checkFootnote,
+  checkIndentation,
+  checkReferences,
+  checkTableRow,
+  findFrontMatter,
+  isOnlyBreakTags,
+} from "./markdown-checks.ts";
 import { offeringLossy } from "./markdown-differences.ts";
 import type { Differences } from "./markdown-differences.ts";
 import { Tokenizer, unescape } from "./markdown-tokenizer.ts";
@@ -62,6 +69,8 @@ export interface MarkdownTarget {
   readonly hasFlatLists: boolean;
   /** Every line end inside a paragraph is a line break. */
   readonly lineBreaks?: boolean | undefined;
+  /** Leaves out a block that has only `<br>` tags, instead of storing it as text. */
+  readonly skipsBreakTags?: boolean | undefined;
 }
 
 /**
@@ -137,7 +146,13 @@ class TreeBuilder {
   build(): RichNode[] {
     const content = this.#children(1);
     checkReferences(this.#tokenizer.blocks, this.#usedLabels, this.#differences);
+    if (this.#differences.isFile) checkIndentation(this.#tokenizer.blocks, this.#differences);
     return content;
+  }
+
+  #sourceLines(): readonly string[] {
+    this.#lines ??= this.#source.split("\n");
+    return this.#lines;
   }
 
   /** Reads nodes up to and including the next closing token. */
@@ -173,15 +188,14 @@ class TreeBuilder {
         ];
       }
       case "html_block":
+        if (this.#target.skipsBreakTags === true && isOnlyBreakTags(token.content)) {
+          this.#differences.note(line, "<br> between blocks was left out");
+          return NONE;
+        }
         this.#differences.warn(line, `the HTML ${quoted(token.content.trim())} was stored as text`);
         return [this.#literal(token.content.trim())];
       case "footnote":
-        this.#differences.lose(
-          line,
-          "footnotes cannot be stored in rich text",
-          "it became text",
-          "Move the note into the text.",
-        );
+        checkFootnote(this.#sourceLines(), token, this.#tokenizer.blocks[this.#next], this.#differences);
         return [element("paragraph", NO_ATTRS, this.#inline(token.content, depth), line)];
       case "math_block":
         return [this.#literal(token.content)];
@@ -221,12 +235,7 @@ class TreeBuilder {
       this.#count(1);
     }
     if (type === "tableRow")
-      checkTableRow(
-        (this.#lines ??= this.#source.split("\n"))[line - 1] ?? "",
-        line,
-        content.length,
-        this.#differences,
-      );
+      checkTableRow(this.#sourceLines()[line - 1] ?? "", line, content.length, this.#differences);
     if (needsFiller(type, content[0]?.type)) content = [element("paragraph", NO_ATTRS, NONE, line), ...content];
     const node = element(type, attrsOf(type, token), content, line);
     return type.endsWith("List") ? this.#lists(node) : [node];
@@ -317,7 +326,7 @@ class TreeBuilder {
         // In a heading or a table cell, a line break before more content is read back as <br>.
         const isInParagraph = this.#tokenizer.blocks[this.#next]?.type === "paragraph_close";
         if (isInParagraph || content !== "<br>" || index === tokens.length - 1)
-          differences.warn(line, `${content.replaceAll(/\s+/g, " ")} was stored as a line break`);
+          differences.note(line, `${content.replaceAll(/\s+/g, " ")} was stored as a line break`);
         nodes.push(element("hardBreak", NO_ATTRS, NONE, line));
       } else if (type === "code_inline") addText(nodes, content, [...marks, CODE], line);
       else if (type === "image") nodes.push(this.#image(token, marks, line, depth));
@@ -328,7 +337,7 @@ class TreeBuilder {
     }
     const last = nodes.at(-1);
     if (/\s/.test(last?.text.at(-1) ?? "") && !last?.marks.some(({ type }) => type === "code" || type === "link"))
-      differences.warn(lineAt(offset), "spaces at the end of a block were stored, but are not read back as Markdown");
+      differences.note(lineAt(offset), "spaces at the end of a block were stored, but are not read back as Markdown");
     return nodes;
   }
 

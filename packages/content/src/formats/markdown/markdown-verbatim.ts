@@ -5,6 +5,10 @@
  * Unescaped text must stay text in every renderer. Anything that could be read as HTML, a link or code is therefore not
  * verbatim.
  */
+import { isSafeUrl } from "../../model/nodes.ts";
+
+/** The start of a footnote's text, with a label that has no markup. */
+export const FOOTNOTE_LABEL = /^\[\^[\p{L}\p{M}\p{N}_.:-]+\]:[ \t]*/u;
 
 /** The first line of a GitHub alert or an Obsidian callout, which a line break must follow. */
 export const ALERT = /^\[![\w-]+\][+-]?(?= |\n|$)/;
@@ -78,6 +82,13 @@ export function hasUnstorableMath(source: string): boolean {
 
 export function isSafeVerbatim(text: string): boolean {
   return !MARKUP.test(text);
+}
+
+/** A parser without footnotes reads the line as a link definition, so its text must also be safe as a URL. */
+export function isSafeFootnote(line: string): boolean {
+  const text = line.replace(FOOTNOTE_LABEL, "");
+  const mayHideScheme = /^<\s|^[^ /]*&(?:#|\w{1,32};)/.test(text);
+  return text !== line && text !== "" && !mayHideScheme && isSafeUrl(text);
 }
 
 function math(text: string | undefined): Verbatim | undefined {

@@ -7,30 +7,42 @@
 import { YarrowError } from "@yarrow/protocol";
 import { hasNestedBlocks, isBlockNote, toBlockNote } from "../../schema/blocknote.ts";
 import { Differences } from "./markdown-differences.ts";
-import { writeInline } from "./markdown-inline.ts";
-import type { Style } from "./markdown-inline.ts";
+import { writeInlineForFile } from "./markdown-escapes.ts";
+import { STYLES, writeInline } from "./markdown-inline.ts";
 import { EMBED, parseMarkdown } from "./markdown-parser.ts";
 import { ALERT, isSafeVerbatim, mathBlockEnd } from "./markdown-verbatim.ts";
 import { toJson } from "../../model/nodes.ts";
 import type { RichNode } from "../../model/nodes.ts";
-import { Views, isEmptyBlock, isEmptyParagraph } from "../views.ts";
+import { Views, exactNodes, isEmptyBlock, isEmptyParagraph } from "../views.ts";
 import type { View } from "../views.ts";
 
 const RULES: Readonly<Record<string, string>> = { left: ":--", center: ":-:", right: "--:" };
 
-/** The end of a link's text or of a definition's label. Hugo's `[text]({{< ref >}})` and `[[Page]]:` have no URL. */
-const ESCAPED_LINK = /\\\]\((?!\{\{)|(?<!\\\])\\\]:/;
+interface Style {
+  /** Whether math on several lines and alerts are left unescaped. */
+  readonly isVerbatim: boolean;
+  readonly inline: (children: readonly View[], isOneLine?: boolean) => string;
+}
 
-/** In order of preference. Asterisks also work inside words. Underscores are needed where italic and bold overlap. */
-const STYLES = [true, false].flatMap((isVerbatim): Style[] => [
-  { italic: "*", isVerbatim },
-  { italic: "_", isVerbatim },
-]);
+const READ_STYLES = STYLES.map((style): Style => ({
+  isVerbatim: style.isVerbatim,
+  inline: (children, isOneLine) => writeInline(children, style, isOneLine),
+}));
 
-/** A `file` is for other programs, and has fewer escapes, which would disable their own syntax. */
-export function writeMarkdown(document: RichNode, use: "read" | "file" = "read"): string {
-  const written = markdownBlocks(document).map((block) => (use === "file" ? block.writePlainly() : block.write()));
-  return written.length === 0 ? "" : `${written.join("\n\n")}\n`;
+export interface FileText {
+  readonly text: string;
+  /** The nodes that the text has as JSON. */
+  readonly embedded: readonly RichNode[];
+}
+
+export function writeMarkdown(document: RichNode): string {
+  return joinBlocks(markdownBlocks(document).map((block) => block.write()));
+}
+
+/** A file is for other programs, and has fewer escapes, which would disable their own syntax. */
+export function writeMarkdownFile(document: RichNode): FileText {
+  const blocks = markdownBlocks(document).map((block) => block.writeForFile());
+  return { text: joinBlocks(blocks.map(({ text }) => text)), embedded: blocks.flatMap(({ embedded }) => embedded) };
 }
 
 /** A top-level block of the Markdown. */
@@ -38,8 +50,7 @@ export interface MarkdownBlock {
   /** The stored blocks that it shows. */
   readonly sources: readonly View[];
   readonly write: () => string;
-  /** Leaves out the escapes that {@link withoutEscapes} removes, unless the block needs any of them. */
-  readonly writePlainly: () => string;
+  readonly writeForFile: () => FileText;
   /** Skips the verification, which takes most of the time and rarely changes the result. */
   readonly guess: () => string;
 }
@@ -53,9 +64,9 @@ export function markdownBlocks(document: RichNode, part: RichNode = document): M
     const { children } = views.markdown(root);
     return isWrapped ? children.flatMap((group) => (group.isExact ? [group] : group.children)) : children;
   };
-  const readsAs = (markdown: string, sources: readonly View[]): boolean => {
+  const readsAs = (markdown: string, sources: readonly View[], use: "write" | "file"): boolean => {
     try {
-      const parsed = parseMarkdown(markdown, target, new Differences(false));
+      const parsed = parseMarkdown(markdown, target, new Differences(false, use));
       const read = topLevel(isWrapped ? toBlockNote(parsed, () => "") : parsed);
       return read.length === sources.length && read.every(({ key }, index) => key === sources[index]?.key);
     } catch (error) {
@@ -66,36 +77,42 @@ export function markdownBlocks(document: RichNode, part: RichNode = document): M
   const stored = topLevel(part);
   const blocks = isWrapped ? unwrapBlocks(stored) : stored.map((block) => ({ block, sources: [block] }));
   const alternates = alternation(blocks.map(({ block }) => block));
-  const write = (block: View, sources: readonly View[], index: number): string => {
-    if (block.isExact) return embed(block.node);
-    for (const style of STYLES) {
-      const markdown = writeBlock(block, alternates[index] === true, style).join("\n");
-      if (readsAs(markdown, sources)) return markdown;
-    }
-    return sources.map(({ node }) => embed(node)).join("\n\n");
-  };
-  return blocks.map(({ block, sources }, index) => ({
-    sources,
-    write: () => write(block, sources, index),
-    writePlainly: () => {
-      const escaped = write(block, sources, index);
-      const plain = withoutEscapes(escaped);
-      return plain !== escaped && readsAs(plain, sources) ? plain : escaped;
-    },
-    guess: () => writeBlock(block, alternates[index] === true, STYLES[0]!).join("\n"),
-  }));
+  const styles = { write: READ_STYLES, file: [...fileStyles(views), ...READ_STYLES] };
+  return blocks.map(({ block, sources }, index) => {
+    const writeIn = (style: Style): string => writeBlock(block, alternates[index] === true, style).join("\n");
+    const verified = (use: "write" | "file"): string | undefined => {
+      if (block.isExact) return embed(block.node);
+      for (const style of styles[use]) {
+        const markdown = writeIn(style);
+        if (readsAs(markdown, sources, use)) return markdown;
+      }
+      return undefined;
+    };
+    const asJson = (): string => sources.map(({ node }) => embed(node)).join("\n\n");
+    return {
+      sources,
+      write: () => verified("write") ?? asJson(),
+      writeForFile: () => {
+        const text = verified("file");
+        return text === undefined ? { text: asJson(), embedded: [block.node] } : { text, embedded: exactNodes(block) };
+      },
+      guess: () => writeIn(READ_STYLES[0]!),
+    };
+  });
 }
 
-/**
- * Restores syntax such as `==highlight==`, `:::note` and `[@citation]`, and writes a line break as two spaces. HTML and
- * anything that resembles a link stay escaped, because other parsers accept URLs that ours reads as text.
- */
-function withoutEscapes(markdown: string): string {
-  if (ESCAPED_LINK.test(markdown)) return markdown;
-  return markdown.replaceAll(/\\([^])/g, (escape, character: string) => {
-    if (character === "\n") return "  \n";
-    return "[]=:~_*.".includes(character) ? character : escape;
-  });
+/** In order of preference. Brackets that are text in a paragraph alone can make a task or an alert in its container. */
+function fileStyles(views: Views): Style[] {
+  return [true, false].flatMap((isVerbatim) =>
+    [false, true].map((escapesBrackets): Style => ({
+      isVerbatim,
+      inline: (children, isOneLine) => writeInlineForFile(children, { views, escapesBrackets }, isOneLine),
+    })),
+  );
+}
+
+function joinBlocks(blocks: readonly string[]): string {
+  return blocks.length === 0 ? "" : `${blocks.join("\n\n")}\n`;
 }
 
 /** Turns BlockNote's containers into Markdown's blocks. `sources` are the containers that a block is made of. */
@@ -146,13 +163,11 @@ function writeBlock(block: View, isAlternate: boolean, style: Style): string[] {
   if (block.isExact) return embed(block.node).split("\n");
   switch (role) {
     case "paragraph":
-      return ((style.isVerbatim ? mathBlock(children) : undefined) ?? writeInline(children, style)).split("\n");
+      return ((style.isVerbatim ? mathBlock(children) : undefined) ?? style.inline(children)).split("\n");
     case "image":
-      return [writeInline([block], style)];
+      return [style.inline([block])];
     case "heading":
-      return [
-        `${"#".repeat(Number(attrs["level"]))} ${writeInline(children, style, "<br>").replace(/#$/, "\\#")}`.trimEnd(),
-      ];
+      return [`${"#".repeat(Number(attrs["level"]))} ${style.inline(children, true).replace(/#$/, "\\#")}`.trimEnd()];
     case "horizontalRule":
       return ["---"];
     case "codeBlock":
@@ -177,8 +192,8 @@ function mathBlock(children: readonly View[]): string | undefined {
 function writeQuote(blocks: readonly View[], style: Style): string[] {
   const [first = "", ...rest] = writeBlocks(blocks, style, false);
   const hasBreak = blocks[0]?.children.some(({ role }) => role === "hardBreak") === true;
-  const title = first.slice(0, hasBreak ? -1 : undefined).replace(/^\\(\[![\w-]+)\\\]/, "$1]");
-  const isAlert = style.isVerbatim && first.startsWith("\\") && ALERT.test(title);
+  const title = (hasBreak ? first.replace(/(?:\\| {2})$/, "") : first).replace(/^\\(\[![\w-]+)\\\]/, "$1]");
+  const isAlert = style.isVerbatim && ALERT.test(title);
   return [isAlert ? title : first, ...rest].map((line) => (line === "" ? ">" : `> ${line}`));
 }
 
@@ -236,7 +251,7 @@ function writeTable(rows: readonly View[], style: Style): string[] {
   const line = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
   const writeCell = ({ children }: View): string => {
     const inline = children.flatMap((block) => (block.role === "image" ? [block] : block.children));
-    return writeInline(inline, style, "<br>").replaceAll("|", "\\|");
+    return style.inline(inline, true).replaceAll("|", "\\|");
   };
   const lines = rows.map(({ children }) => line(children.map(writeCell)));
   const columns = rows[0]?.children ?? [];

@@ -10,6 +10,7 @@ import type { Base } from "@yarrow/content";
 import {
   editFile,
   editRoot,
+  editTextFile,
   markOf,
   recordEdit,
   recordFieldPatch,
@@ -221,7 +222,8 @@ function prepare(
   late?: LateContent,
 ): Prepared {
   const target = targetOf(name, request, current, parts, late);
-  const apply = request.isFile === true ? editFile : editRoot;
+  const applyFile = request.format === "text" ? editTextFile : editFile;
+  const apply = request.isFile === true ? applyFile : editRoot;
   const recorded = recordFirstPatch(target, request) ?? recordEdit(target, (doc, draft) => apply(doc, request, draft));
   return preparedOf(name, request, current, parts, recorded);
 }
@@ -273,6 +275,7 @@ function preparedOf(
     root: result.root,
     others: result.others,
     warnings: result.warnings,
+    notes: result.notes,
     joinsLines: result.joinsLines,
     update: edited ?? (isCreated ? emptyDocument(`${name}\0${writtenIncarnation(incarnation)}`) : undefined),
     changed: recorded.changed || isCreated,

@@ -25,8 +25,6 @@ export interface ContentEdit extends RootEdit {
   /** The principal again, if the same request of another one is another write. */
   readonly author?: string | undefined;
   readonly isImport?: boolean | undefined;
-  /** The source is a Markdown file, whose front matter is stored too. */
-  readonly isFile?: boolean | undefined;
   readonly expects?: string | undefined;
   /** The option `ignoreConflicts`. */
   readonly ignored?: readonly string[] | undefined;
@@ -77,6 +75,7 @@ export interface PreparedEdit {
   readonly root: string;
   readonly others: readonly string[];
   readonly warnings?: readonly ContentWarning[] | undefined;
+  readonly notes?: readonly ContentWarning[] | undefined;
   readonly joinsLines?: boolean | undefined;
   /** Undefined if nothing changes. */
   readonly update: Uint8Array | undefined;

@@ -1,7 +1,7 @@
 /**
- * Imports one Markdown file as a document.
+ * Imports one Markdown file as a document with rich or plain text.
  *
- * 1. The rich text and the front matter are one edit, so an interrupted import leaves no partial document.
+ * 1. The whole file is one edit, so an interrupted import leaves no partial document.
  * 2. The outcome is decided under the document's lock, from the state that the edit was computed on. The writer
  *    refuses the edit if the document has been created or deleted since, and the outcome is then decided again.
  */
@@ -15,12 +15,14 @@ export const MARKDOWN_OUTCOMES = ["created", "replaced", "equal", "differs", "de
 type Outcome = (typeof MARKDOWN_OUTCOMES)[number];
 
 export interface MarkdownImportOptions extends Omit<SourceOptions, "format"> {
+  readonly format?: "markdown" | "text" | undefined;
   readonly replace?: boolean | undefined;
 }
 
 export interface ImportedMarkdown {
   readonly outcome: Outcome;
   readonly warnings: readonly ContentWarning[];
+  readonly notes: readonly ContentWarning[];
   readonly joinsLines: boolean;
 }
 
@@ -37,17 +39,18 @@ export async function importMarkdown(
   source: string,
   options: MarkdownImportOptions,
 ): Promise<ImportedMarkdown> {
+  const { format = "markdown" } = options;
   let result!: ImportedMarkdown;
   const approve = (edit: PreparedEdit): string | undefined => {
     const outcome = outcomeOf(edit, options);
-    result = { outcome, warnings: edit.warnings ?? [], joinsLines: edit.joinsLines === true };
+    result = { outcome, warnings: edit.warnings ?? [], notes: edit.notes ?? [], joinsLines: edit.joinsLines === true };
     if (outcome !== "created" && outcome !== "replaced" && outcome !== "equal") throw new Declined();
     return isAlive(edit.incarnation) ? "*" : "";
   };
   for (let attempt = 1; ; attempt++) {
     try {
       // A lossy conversion finds every difference, whereas a strict one stops at the first.
-      await content.writeSource(name, source, { ...options, format: "markdown", isFile: true, lossy: true, approve });
+      await content.writeSource(name, source, { ...options, format, isFile: true, lossy: true, approve });
       return result;
     } catch (error) {
       if (error instanceof Declined) return result;

@@ -4,7 +4,7 @@ import { z } from "zod";
 import { JSON_VALUES_MAX } from "../../base/limits.ts";
 import { MARKDOWN_OUTCOMES, importMarkdown } from "../../features/content/import-markdown.ts";
 import { MARKDOWN_FILE_BYTES_MAX } from "../../features/content/limits.ts";
-import { flag, jsonBody, list, rawBody, route, text, waiting, whole } from "../route.ts";
+import { choice, flag, jsonBody, list, rawBody, route, text, waiting, whole } from "../route.ts";
 import { MARKDOWN, decodeMarkup } from "./content.ts";
 
 /**
@@ -30,6 +30,8 @@ const body = z.object({
   content: z.string().describe("The whole document as a Yjs V1 update in base64, unless it is deleted.").optional(),
   companion: z.string().describe("Set for the document's authors, versions and files. Only for operators.").optional(),
 });
+
+const differences = list(z.object({ line: z.number(), message: z.string() }));
 
 export const importRoutes = {
   "POST /import/{name}": route({
@@ -64,7 +66,12 @@ export const importRoutes = {
     summary: "Import a Markdown file with its front matter, unless the name has been used",
     right: "write",
     query: {
-      root: text().describe("The root for the rich text. Default: the document's only one, or `default`.").optional(),
+      format: choice("markdown", "text")
+        .describe("Store the file as rich text (markdown, the default) or as plain text.")
+        .optional(),
+      root: text()
+        .describe("Default: `text` for plain text. For rich text, the document's only root, or `default`.")
+        .optional(),
       replace: flag().describe("Replace the content of an existing document that differs.").optional(),
       lossy: flag().describe("Store the closest match for a file that has `warnings`.").optional(),
       lineBreaks: flag().describe("Store a line end inside a paragraph as a line break instead of a space.").optional(),
@@ -76,9 +83,10 @@ export const importRoutes = {
       outcome: z
         .enum(MARKDOWN_OUTCOMES)
         .describe("With created, replaced and equal, the document has the file's content. Otherwise it is unchanged."),
-      warnings: list(z.object({ line: z.number(), message: z.string() })).describe(
-        "Each place that cannot be stored exactly.",
-      ),
+      warnings: differences.describe("Each place that can be stored only with `lossy`."),
+      notes: differences
+        .describe("Each other place that is stored differently, such as removed indentation.")
+        .optional(),
       joinsLines: z.boolean().describe("Whether a line end inside a paragraph is read as a space."),
     }),
     handle: ({ content, collections, name, body: file, query, by, principal, signal }) => {
