@@ -73,6 +73,8 @@ export default defineConfig({
     // These timeouts only catch hangs. They are long because the machine may be busy. A few long tests set their own.
     testTimeout: 600_000,
     hookTimeout: 300_000,
+    // The teardown deletes the packages that the walkthroughs have installed.
+    teardownTimeout: 60_000,
     expect: { poll: { timeout: 120_000, interval: 10 } },
     // Many tests wait for timers and processes. With one worker per core, the cores would idle a third of the time.
     maxWorkers: 2 * availableParallelism() + 1,
@@ -94,6 +96,7 @@ export default defineConfig({
     restoreMocks: true,
     unstubEnvs: true,
     tags: [{ name: "long", description: "A test that `npm test` runs only with --all." }],
+    globalSetup: ["scripts/test/run-folder.ts"],
     setupFiles: ["scripts/test/shared-process.ts"],
     // A sequencer would silently override the flag that shuffles the files.
     sequence: process.argv.includes("--sequence.shuffle.files") ? {} : { sequencer: EarlyFoldersFirst },

@@ -2,7 +2,7 @@
  * End-to-end test of the published package: packs it, inspects it, installs it into empty folders and uses it there.
  *
  * By default it tries the two install methods that differ most. `--everywhere` tries every documented package manager.
- * With the path of a packed file, it tests that one instead of packing.
+ * With the paths of the packed core and client, it tests those instead of packing.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -19,7 +19,7 @@ import { smokeTest } from "./smoke/smoke-test.ts";
 const OTHER_NODES = ["22.14.0", "latest"];
 
 const everywhere = process.argv.includes("--everywhere");
-const given = process.argv.find((arg) => arg.endsWith(".tgz"));
+const [given, givenClient] = process.argv.filter((arg) => arg.endsWith(".tgz"));
 const windowsNode = process.env["YARROW_TEST_WINDOWS_NODE"];
 const folder = mkdtempSync(join(tmpdir(), "yarrow-package-"));
 try {
@@ -34,7 +34,9 @@ try {
   });
   const commonJs = sources.file.then((tarball) => useFromCommonJs(join(folder, "commonjs"), tarball));
   // Both packages write the client's build, so one is packed after the other.
-  const client = sources.file.then(() => pack(folder, "packages/client"));
+  const client = sources.file.then(() =>
+    givenClient === undefined ? pack(folder, "packages/client") : resolve(givenClient),
+  );
   // Run concurrently, because each install mostly waits for the registry.
   await Promise.all([
     report("tarball contents", sources.file.then(inspect)),

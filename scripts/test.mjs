@@ -59,11 +59,18 @@ const checksAfterBuild = [
   { name: "house rules", command: "node", args: ["scripts/tidy.ts"] },
 ];
 const { version } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
-/** Packing rewrites lib/, as a deployment test does later, so it happens once and at the start. */
-const packed = join(results, `yarrow-core-${version}.tgz`);
+const packedFolder = join(results, "packed");
+const packed = join(packedFolder, `yarrow-core-${version}.tgz`);
+const packedClient = join(packedFolder, `yarrow-client-${version}.tgz`);
+/** Packing rewrites lib/, as a deployment test does later, so it happens once, before the tests. */
+const pack = {
+  name: "pack",
+  command: "npm",
+  args: ["pack", ".", "./packages/client", "--pack-destination", packedFolder],
+  env: { YARROW_BUILT: "1" },
+};
 const stepsOfPackage = [
-  { name: "pack", command: "npm", args: ["pack", "--pack-destination", results], env: { YARROW_BUILT: "1" } },
-  { name: "packages", command: "node", args: ["scripts/packages.ts", packed] },
+  { name: "packages", command: "node", args: ["scripts/packages.ts", packed, packedClient] },
   {
     name: "previous release",
     command: "node",
@@ -85,11 +92,11 @@ const tests = {
 const parts = {
   checks: { checks: true, site: true },
   tests: { projects: "tests*" },
-  e2e: { projects: "e2e*", packages: true },
-  deploy: { projects: "deploy" },
+  e2e: { projects: "e2e*", pack: true, packages: true },
+  deploy: { projects: "deploy", pack: true },
 };
 const quick = { checks: true, projects: "tests*" };
-const everything = { checks: true, projects: "*", packages: true, site: true };
+const everything = { checks: true, projects: "*", pack: true, packages: true, site: true };
 
 /** The test files that `--changed` has selected. Without it, this is undefined and all files run. */
 let selectedFiles;
@@ -114,7 +121,7 @@ async function main(args) {
   const part = args.includes("--checks-only") ? "checks" : args.find((arg) => arg.startsWith("--part="))?.slice(7);
   const plan = parts[part] ?? (args.includes("--all") ? everything : quick);
   rmSync(results, { recursive: true, force: true });
-  mkdirSync(results, { recursive: true });
+  mkdirSync(packedFolder, { recursive: true });
   const startedAt = performance.now();
   const done = [await run(install)];
   // Nothing can run without the install. After it, every step runs, so that one run reports all failures.
@@ -148,10 +155,12 @@ async function runPlan(plan) {
   const built = await run(build);
   if (built.ok) env.TEST_THREADS_URL = new URL("../apps/peer/dist/", import.meta.url).href;
   if (isFull) env.TEST_ALL = "1";
+  // The site comes after the checks, which would read its temporary files.
+  const checkedAfterBuild = runInOrder([...(plan.checks ? checksAfterBuild : []), ...(plan.site ? [site] : [])]);
+  const packing = await runInOrder(plan.pack ? [pack] : []);
+  if (plan.pack) env.YARROW_TEST_PACKED = packedFolder;
   // These run concurrently: installs wait for the network, tests wait for timers, and most checks use one core.
-  const lanes = [plan.checks ? checksAfterBuild : [], plan.packages ? stepsOfPackage : []];
-  // After the checks, which would read its temporary files.
-  if (plan.site) lanes[0] = [...lanes[0], site];
+  const lanes = [plan.packages ? stepsOfPackage : []];
   if (plan.projects !== undefined && selectedFiles?.length !== 0) {
     const form = isFull ? ["--reporter=default"] : ["--reporter=dot", "--silent=passed-only", "--tags-filter=!long"];
     const args = [...tests.args, `--project=${plan.projects}`, ...form];
@@ -159,7 +168,7 @@ async function runPlan(plan) {
     if (selectedFiles !== undefined) args.push("--passWithNoTests", ...selectedFiles);
     lanes.push([{ ...tests, args, streams: isFull, counts: !isFull, env: { TMPDIR: folderInMemory() ?? tmpdir() } }]);
   }
-  return [built, ...(await Promise.all([checked, ...lanes.map(runInOrder)])).flat()];
+  return [built, ...packing, ...(await Promise.all([checked, checkedAfterBuild, ...lanes.map(runInOrder)])).flat()];
 }
 
 /**

@@ -16,7 +16,7 @@ const PAGE = /\.md$|^docs\/|^llms\.txt$/;
 const LIBRARY_SOURCE = /^packages\/(?!simulator\/)[^/]+\/src\//;
 /** Configuration, and the setup that runs before every test file. */
 const USED_BY_ALL =
-  /^[^/]+$|\/(?:package|tsconfig)\.json$|\/bundle\.config\.ts$|\/test\/(?:shared-process|process-state|warm-threads)\.ts$/;
+  /^[^/]+$|\/(?:package|tsconfig)\.json$|\/bundle\.config\.ts$|\/test\/(?:run-folder|shared-process|process-state|warm-threads)\.ts$/;
 const GOES_BEYOND_IMPORTS = /import\.meta|process\.cwd|child_process|worker_threads|createRequire|\/dist\//;
 const NAMES_PAGES = /\.md["`$]|["`/]docs["`/]|llms\.txt/;
 /** The library's modules that load files without importing them, each with the folder of those files. */

@@ -9,7 +9,7 @@ const execute = promisify(execFile);
 export const LIMIT_MS = 1_800_000;
 
 /** Otherwise npm asks the registry about vulnerabilities and its own updates after each install. No test reads that. */
-const QUIET_NPM = { npm_config_audit: "false", npm_config_fund: "false", npm_config_update_notifier: "false" };
+export const QUIET_NPM = { npm_config_audit: "false", npm_config_fund: "false", npm_config_update_notifier: "false" };
 
 /** Returns the command's stdout. On failure, rejects with all of its output. */
 export async function run([command = "", ...args]: readonly string[], cwd: string): Promise<string> {

@@ -1,22 +1,18 @@
-/**
- * Runs the README's examples of an editor, of records and of an embedded peer. Only the ports differ, and the packages are
- * already installed.
- */
-import { mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+/** Runs the README's examples of an editor, of records and of an embedded peer, with the packed files and free ports. */
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { launchBrowser } from "../../../scripts/browser.ts";
-import { blocks, read, soon, startShell, withFreePorts } from "./walkthrough.ts";
+import { blocks, install, read, soon, startShell, withFreePorts } from "./walkthrough.ts";
 
 const SECTIONS = read("README.md").split("\n## ");
 const section = (heading: string) => SECTIONS.find((text) => text.startsWith(`${heading}\n`))!;
+const [INSTALL] = /npm init .*\nnpm install .*/.exec(section("Install"))!;
 const commandsOf = (text: string) => blocks(text).find(({ file }) => !file)!.code;
 
 /** Returns a shell in a new project that has the files of `text`. */
 async function createProject(text: string) {
-  const folder = mkdtempSync(join(tmpdir(), "yarrow-readme-"));
-  symlinkSync(join(import.meta.dirname, "../node_modules"), join(folder, "node_modules"));
+  const folder = await install(INSTALL);
   for (const { file, code } of blocks(text)) if (file) writeFileSync(join(folder, file), code);
   const shell = startShell(folder);
   await shell.run(/^export PATH=.*\n/m.exec(section("Install"))![0]);

@@ -1,17 +1,17 @@
-/** Follows docs/guides/shop.md in bash and Chromium. Only the ports differ, and the packages are already installed. */
-import { mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+/** Follows docs/guides/shop.md in bash and Chromium, with the packed files. Only the ports differ. */
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { launchBrowser } from "../../../scripts/browser.ts";
 import { visit } from "./visitor.ts";
-import { blocks, read, soon, startShell, withFreePorts } from "./walkthrough.ts";
+import { blocks, install, read, soon, startShell, withFreePorts } from "./walkthrough.ts";
 
 test("the tutorial's till lists open orders, shows a refusal, and sells during an outage", async () => {
-  const steps = blocks(await withFreePorts(read("docs/guides/shop.md"), ["3000", "4321", "4322", "9464"])).slice(1);
+  const [installation, ...steps] = blocks(
+    await withFreePorts(read("docs/guides/shop.md"), ["3000", "4321", "4322", "9464"]),
+  );
   const [cut, reconnect] = steps.splice(-2);
-  const folder = mkdtempSync(join(tmpdir(), "yarrow-tutorial-"));
-  symlinkSync(join(import.meta.dirname, "../node_modules"), join(folder, "node_modules"));
+  const folder = await install(installation.code);
   const shell = startShell(folder);
   for (const { file, code } of steps) {
     if (file) writeFileSync(join(folder, file), code);

@@ -1,12 +1,11 @@
-/** Follows docs/guides/tiptap.md in bash and Chromium. Only the ports differ, and the packages are already installed. */
-import { mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+/** Follows docs/guides/tiptap.md in bash and Chromium, with the packed files. Only the ports differ. */
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { launchBrowser } from "../../../scripts/browser.ts";
 import { visit } from "./visitor.ts";
 import type { Visitor } from "./visitor.ts";
-import { blocks, read, soon, startShell, withFreePorts } from "./walkthrough.ts";
+import { blocks, install, read, soon, startShell, withFreePorts } from "./walkthrough.ts";
 
 const [TUTORIAL = "", WALKTHROUGH = ""] = read("docs/guides/tiptap.md").split("\n## The complete application\n");
 const SERVICE_WORKER = blocks(read("docs/guides/offline.md")).find(({ file }) => file === "public/sw.js")!;
@@ -30,9 +29,8 @@ test("the tutorial's editor has login, cursors, failover and offline editing", a
   const page = await withFreePorts(TUTORIAL, ["3000", "4321", "4322"]);
   const commands = blocks(page).flatMap(({ file, code }) => (file ? [] : code));
   expect(commands).toHaveLength(6);
-  const [, startPeers = "", startServer = "", killPeer = "", stopAll = "", startAgain = ""] = commands;
-  const folder = mkdtempSync(join(tmpdir(), "yarrow-tutorial-"));
-  symlinkSync(join(import.meta.dirname, "../node_modules"), join(folder, "node_modules"));
+  const [installation = "", startPeers = "", startServer = "", killPeer = "", stopAll = "", startAgain = ""] = commands;
+  const folder = await install(installation);
   const shell = startShell(folder);
   await shell.run(startPeers);
   for (const { file, code } of [...blocks(page), SERVICE_WORKER]) if (file) writeFileSync(join(folder, file), code);
@@ -60,6 +58,8 @@ test("the tutorial's editor has login, cursors, failover and offline editing", a
   await soon(ben.text).toBe("one");
   await soon(() => ben.page.locator(".collaboration-carets__label").allTextContents()).toEqual(["ann"]);
 
+  // A user who still has access must get back in with a new token.
+  await shell.run("yarrow revoke --user ann --data ./a && yarrow revoke --user ann --data ./b\n");
   await shell.run(killPeer);
   await ann.append(" two");
   await soon(ben.text).toBe("one two");

@@ -1,29 +1,22 @@
 /**
- * Runs the guides: every `sh` block of a page, in order, in one bash, as somebody would who follows it. The prose around the commands says
- * nothing to the runner, save for three things that a reader sees too:
+ * Follows a page of the manual as its reader does: every `sh` block, in order, in one bash. The folder is outside the
+ * checkout, and has the packed `@yarrow/core`, installed as install.md says. The page must install anything else itself.
  *
- * - `# exit code N` at the end of a command: it ends so, and not with 0.
- * - `# on NAME`: the following peers run on that machine, if the test provides it. All machines share one folder.
- * - a `console` block behind an `sh` block: its lines are among what that block printed, in this order. A line of `…` stands for any
- *   lines, and `…` at the end of a line for the rest of it. What differs from run to run (ids, times, sizes, dates) is not compared.
+ * - `# exit code N` at the end of a command: it must end with that code instead of 0.
+ * - `# on NAME`: `yarrow` and `curl` now run on that machine, if the test provides it. All machines share one folder.
+ * - A block with a file name after its language is saved under that name, before the first command.
+ * - A `console` block after an `sh` block: its lines must be among what that block printed, in this order. A line of `…`
+ *   stands for any lines, and a final `…` for the rest of a line. Ids, times, sizes and dates are not compared.
  *
- * Ports of the page are replaced by free ones. What the page has started in the background is ended by its pid.
- *
- * Peers and bridges are processes of their own, and so are the servers of others, for which `npx` and `npm` find what this workspace has. All other commands run in the process of the test, which spares most of the time: what stands as
- * `yarrow` on the path passes their words on.
+ * The page's loopback ports are replaced by free ones.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { createServer } from "node:net";
-import type { AddressInfo, Socket } from "node:net";
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { delimiter, join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { vi } from "vitest";
+import { delimiter, dirname, join } from "node:path";
 import { freePort } from "../../../scripts/test/free-port.ts";
-import { COMMAND } from "./command.ts";
-import { say } from "./say.ts";
+import { installedProject, readerEnvironment } from "../../../scripts/test/reader-project.ts";
 
 /** A page's commands, with what it shows of their output. */
 interface Step {
@@ -40,20 +33,17 @@ interface Command {
 
 type Machines = Readonly<Record<string, { command(words: readonly string[]): readonly string[] }>>;
 
-/** What `npx` and `npm install` would fetch. */
-const Y_WEBSOCKET_SERVER = fileURLToPath(import.meta.resolve("y-websocket-2/bin/utils")).replace(
-  /utils\.cjs$/,
-  "server.cjs",
-);
-const PACKAGES = fileURLToPath(new URL("../node_modules", import.meta.url));
+const INSTALL_GUIDE = readFileSync(new URL("../../../docs/guides/install.md", import.meta.url), "utf8");
+const [INSTALL_CORE] = /^npm init .*\nnpm install .*$/m.exec(INSTALL_GUIDE)!;
 
 /** Below the runner's own bound for a hang, so that what the page has started is ended too. */
-const PAGE_MS_MAX = 240_000;
-const PORT = /(?<=127\.0\.0\.1:|PORT=|port: )4\d{3}\b/g;
+const PAGE_MS_MAX = 420_000;
+const PORT = /(?<=127\.0\.0\.\d:|PORT=|port: )4\d{3}\b/g;
+const BLOCK = /^```(\w*)(?: (\S+))?\n([^]*?)^```$/gm;
 
 function readSteps(markdown: string): Step[] {
   const steps: { line: number; script: string; shown: string[] }[] = [];
-  for (const { 1: language, 2: body = "", index } of markdown.matchAll(/^```(\w*)\n([^]*?)^```$/gm)) {
+  for (const { 1: language, 3: body = "", index } of markdown.matchAll(BLOCK)) {
     const line = markdown.slice(0, index).split("\n").length;
     if (language === "sh") steps.push({ line, script: body, shown: [] });
     if (language !== "console") continue;
@@ -81,102 +71,70 @@ export async function followGuide(markdown: string, machines: Machines = {}): Pr
   const folder = mkdtempSync(join(tmpdir(), "yarrow-guide-"));
   try {
     const ports = await freePorts([...new Set(markdown.match(PORT))]);
-    const ended = await runInBash(bashOf(steps, ports, folder), folder);
+    const project = join(folder, "page");
+    await createProject(project, withPorts(markdown, ports));
+    const ended = await runInBash(bashOf(steps, ports, folder), project, folder);
     return [...ended, ...steps.flatMap((step, index) => judge(step, readOutput(folder, index), ports))];
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
 }
 
+async function createProject(project: string, markdown: string): Promise<void> {
+  const installed = await installedProject(INSTALL_CORE);
+  mkdirSync(project);
+  // Only a page that runs npm can change the installation, so the others are spared a copy of it.
+  if (/^npm /m.test(markdown)) cpSync(installed, project, { recursive: true, verbatimSymlinks: true });
+  else symlinkSync(join(installed, "node_modules"), join(project, "node_modules"));
+  for (const { 2: file, 3: body = "" } of markdown.matchAll(BLOCK)) {
+    if (file === undefined) continue;
+    mkdirSync(dirname(join(project, file)), { recursive: true });
+    writeFileSync(join(project, file), body);
+  }
+}
+
+function withPorts(text: string, ports: ReadonlyMap<string, string>): string {
+  return text.replace(PORT, (port) => ports.get(port) ?? port);
+}
+
 function bashOf(steps: readonly Step[], ports: ReadonlyMap<string, string>, folder: string): string {
   const blocks = steps.map(({ script, line }, index) => {
-    const commands = commandsOf(script.replace(PORT, (port) => ports.get(port) ?? port));
+    const commands = commandsOf(withPorts(script, ports));
     return [
       `exec > ${folder}/${index}.out 2>&1`,
-      ...commands.flatMap(({ text, exitCode }) => [text, check(line, text, exitCode, folder)]),
+      ...commands.flatMap(({ text, exitCode }) => [text, check(line, text, exitCode, folder, index)]),
     ];
   });
   return [...blocks.flat(), ""].join("\n");
 }
 
 /** The rest of a page makes no sense once a step has failed. */
-function check(line: number, text: string, exitCode: number, folder: string): string {
+function check(line: number, text: string, exitCode: number, folder: string, index: number): string {
   const what = `'line ${line}: ${text.replaceAll("'", "’")}'`;
-  return `code=$?; [ $code = ${exitCode} ] || { echo ${what} "ended with $code, not ${exitCode}" > ${folder}/failure; exit; }`;
+  return `code=$?; [ $code = ${exitCode} ] || { echo ${what} "ended with $code, not ${exitCode}" | cat - ${folder}/${index}.out > ${folder}/failure; exit; }`;
 }
 
 /** What failed; empty when everything ended as it should. */
-async function runInBash(script: string, folder: string): Promise<string[]> {
-  const place = join(folder, "page");
-  const commands = join(folder, "bin");
-  for (const made of [place, commands]) mkdirSync(made);
-  const server = createServer((socket) => void answer(socket, place, folder));
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  const passOn = passingOn((server.address() as AddressInfo).port, folder);
-  writeFileSync(join(commands, "yarrow"), passOn, { mode: 0o755 });
-  symlinkSync(process.execPath, join(commands, "node"));
-  writeFileSync(join(commands, "npx"), `#!/bin/bash\nexec node ${Y_WEBSOCKET_SERVER}\n`, { mode: 0o755 });
-  writeFileSync(join(commands, "npm"), `#!/bin/bash\nln -s ${PACKAGES} node_modules\n`, { mode: 0o755 });
-  const endAll = `trap 'kill -9 $(jobs -p); wait' EXIT\n`;
-  writeFileSync(join(folder, "script"), endAll + script);
-  const variables = Object.entries(process.env).filter(
-    ([name]) => !/^(YARROW_|NO_COLOR|FORCE_COLOR|BASH_ENV)/.test(name),
-  );
+async function runInBash(script: string, project: string, folder: string): Promise<string[]> {
+  const env = readerEnvironment();
+  const path = [join(project, "node_modules/.bin"), env["PATH"]].join(delimiter);
+  const wrappers = join(folder, "bin");
+  mkdirSync(wrappers);
+  for (const name of ["yarrow", "curl"])
+    writeFileSync(join(wrappers, name), `#!/bin/sh\nPATH='${path}'\nexec $ON_MACHINE ${name} "$@"\n`, { mode: 0o755 });
+  writeFileSync(join(folder, "script"), `trap 'kill -9 $(jobs -p); wait' EXIT\n${script}`);
   const child = spawn("bash", ["--noprofile", "--norc", join(folder, "script")], {
-    cwd: place,
-    env: { ...Object.fromEntries(variables), PATH: [commands, process.env["PATH"]].join(delimiter) },
+    cwd: project,
+    env: { ...env, PATH: [wrappers, path].join(delimiter), XDG_CONFIG_HOME: join(folder, "config") },
     stdio: "ignore",
   });
   // SIGTERM runs the trap, so that nothing that was started outlives a page that hangs.
   const limit = setTimeout(() => child.kill("SIGTERM"), PAGE_MS_MAX);
   const [code, signal] = (await once(child, "exit")) as [number | null, string | null];
   clearTimeout(limit);
-  server.close();
   const failure = readIfThere(join(folder, "failure"));
   if (failure !== undefined) return [failure.trim()];
   return code === 0 ? [] : [`the page ended with ${code ?? signal}`];
-}
-
-/** What a page calls `yarrow`: hands over its words, each with a NUL behind it, and says what was said. */
-function passingOn(port: number, folder: string): string {
-  return [
-    "#!/bin/bash",
-    `[[ "$1" =~ ^(serve|bridge)$ ]] && exec $ON_MACHINE node ${COMMAND} "$@"`,
-    `exec 3<>/dev/tcp/127.0.0.1/${port}`,
-    `printf '%s\\0' $# "$@" >&3`,
-    "read -r code <&3",
-    `cat ${folder}/stdout; cat ${folder}/stderr >&2`,
-    'exit "$code"',
-    "",
-  ].join("\n");
-}
-
-/** A page runs one command after the other, so that all can use the same files, and the folder of this process. */
-async function answer(socket: Socket, place: string, folder: string): Promise<void> {
-  const words = await readWords(socket);
-  const home = process.cwd();
-  process.chdir(place);
-  vi.stubEnv("XDG_CONFIG_HOME", join(folder, "config"));
-  try {
-    const { code, stdout, stderr } = await say(words);
-    writeFileSync(join(folder, "stdout"), stdout);
-    writeFileSync(join(folder, "stderr"), stderr);
-    socket.end(`${code}\n`);
-  } finally {
-    process.chdir(home);
-  }
-}
-
-async function readWords(socket: Socket): Promise<string[]> {
-  let text = "";
-  socket.setEncoding("utf8");
-  for (;;) {
-    const [count = "", ...words] = text.split("\0");
-    // Behind the last NUL stands nothing.
-    if (text !== "" && words.length > Number(count)) return words.slice(0, -1);
-    const [chunk] = (await once(socket, "data")) as [string];
-    text += chunk;
-  }
 }
 
 function readOutput(folder: string, index: number): string | undefined {
@@ -195,7 +153,7 @@ function readIfThere(file: string): string | undefined {
 function judge({ line, shown }: Step, output: string | undefined, ports: ReadonlyMap<string, string>): string[] {
   if (output === undefined) return [`line ${line}: was not reached`];
   let said = output;
-  for (const [onPage, real] of ports) said = said.replaceAll(`127.0.0.1:${real}`, `127.0.0.1:${onPage}`);
+  for (const [onPage, real] of ports) said = said.replaceAll(`:${real}`, `:${onPage}`);
   const lines = said.split("\n").map(steady);
   let from = 0;
   for (const wanted of shown) {

@@ -13,11 +13,28 @@ function read(page: string): string {
   return readFileSync(`${GUIDES}${page}`, "utf8");
 }
 
-/** Pages that a reader follows from top to bottom. */
-const WALKTHROUGHS = ["from-hocuspocus.md", "from-y-websocket-server.md", "tls.md"];
+test("[OPS5] from-y-websocket-server.md does what it says", async () => {
+  expect(await followGuide(read("from-y-websocket-server.md"))).toEqual([]);
+});
 
-test.each(sweep(WALKTHROUGHS))("[OPS5] %s does what it says", async (page) => {
-  expect(await followGuide(read(page))).toEqual([]);
+test("[OPS5] from-hocuspocus.md does what it says", async () => {
+  // The old server's own version of the driver would download its binary from outside the registry, or compile it.
+  const { dependencies } = JSON.parse(read("../../package.json"));
+  const useOurDriver = page(`npm pkg set overrides.better-sqlite3=${dependencies["better-sqlite3"]}`);
+  expect(await followGuide(useOurDriver + read("from-hocuspocus.md"))).toEqual([]);
+});
+
+test("[OPS5] production-cluster.md does what it says on one machine, also if the failed writer loses its folder", async () => {
+  const local = read("production-cluster.md").replaceAll("198.51.100", "127.0.0");
+  const withLostFolder = local.replace(/^yarrow promote .*\n/m, "$&rm -r ./rome\n");
+  expect(withLostFolder).not.toBe(local);
+  expect(await followGuide(withLostFolder)).toEqual([]);
+});
+
+test.each(["../EMBEDDING.md", "agents.md"])("[OPS20] the program of %s runs with the packed files", async (name) => {
+  const program = [...read(name).matchAll(/^```js\n(.*?)^```$/gms)].map(([, code]) => code).join("");
+  expect(program).toContain("createPeer(");
+  expect(await followGuide(`\`\`\`js program.mjs\n${program}\`\`\`\n${page("node program.mjs")}`)).toEqual([]);
 });
 
 /** Sections that a reader follows from their heading to the next one of the same level. */
@@ -45,7 +62,7 @@ test("[OPS5] the walkthrough in peer-authentication.md adds a site", async () =>
 test("[OPS5] the documented installation steps make the command available", async () => {
   const checkout = [
     'npm() { [ "$*" = "run setup" ] || [ "$*" = "run build" ]; }',
-    "mkdir -p node_modules/.bin",
+    "mkdir -p clone/node_modules/.bin && cd clone",
     `ln -s "${REPOSITORY}apps" apps`,
   ];
   const isIt = '[ "$(command -v yarrow)" = "$PWD/node_modules/.bin/yarrow" ]';
@@ -72,6 +89,8 @@ test.each([
   ["a line that only begins so", page("echo one two", "one"), '"one" is not in'],
   ["a quantity in another place", page("echo 4 ms of 5 B", "5 B of 4 ms"), '"5 B of 4 ms" is not in'],
   ["a shell that ends early", page("exit 0\ntrue") + page("true"), "was not reached"],
+  ["a package that only the checkout has", page(`node -e 'require("classic-level")'`), "Cannot find module"],
+  ["a program that only the checkout has", page("oxfmt --version"), "ended with 127"],
   ["no commands", "# A page\n\n```js\nfalse\n```\n", "no commands"],
 ])("[OPS5] a page is wrong that has %s", async (_, markdown, complaint) => {
   expect((await followGuide(markdown)).join("\n")).toContain(complaint);

@@ -1,4 +1,4 @@
-/** Peers behind NAT and behind a real HTTP proxy, in network namespaces. */
+/** Peers on separate machines, behind NAT and behind a real HTTP proxy, in network namespaces. */
 import { readFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { Network } from "../../../bench/src/links/namespaces.ts";
@@ -26,6 +26,21 @@ test("[OPS5] the guide links two machines with an invitation, one of them behind
   const oslo = network.behindNat(rome, 1).host;
   const guide = readFileSync(new URL("../../../../docs/guides/link-two-machines.md", import.meta.url), "utf8");
   expect(await followGuide(guide, { rome, oslo })).toEqual([]);
+});
+
+test("[OPS5] the guide to a production cluster works as printed, on four machines", async () => {
+  const network = createNetwork();
+  const laptop = network.host();
+  laptop.run("echo 1 >/proc/sys/net/ipv4/ip_forward");
+  const [rome, oslo, bern] = [1, 2, 3].map((number) => {
+    const host = network.host();
+    network.cable(laptop, `198.18.${number}.1`, host, `198.18.${number}.2`);
+    host.run(`ip address add 198.51.100.${number}/32 dev lo; ip route add default via 198.18.${number}.1`);
+    laptop.run(`ip route add 198.51.100.${number} via 198.18.${number}.2`);
+    return host;
+  });
+  const guide = readFileSync(new URL("../../../../docs/guides/production-cluster.md", import.meta.url), "utf8");
+  expect(await followGuide(guide, { laptop, rome, oslo, bern })).toEqual([]);
 });
 
 const JOIN_THROUGH_PROXY = `
