@@ -1,6 +1,6 @@
 /**
  * The cluster owner's signing key, a file on the machine where invitations are created. Peers never hold it, so a
- * stolen peer cannot admit or expel others.
+ * stolen peer cannot admit, promote or expel others.
  */
 import { createPrivateKey, generateKeyPairSync } from "node:crypto";
 import type { KeyObject } from "node:crypto";
