@@ -37,6 +37,13 @@ test.each(["../EMBEDDING.md", "agents.md"])("[OPS20] the program of %s runs with
   expect(await followGuide(`\`\`\`js program.mjs\n${program}\`\`\`\n${page("node program.mjs")}`)).toEqual([]);
 });
 
+test("[OPS5] validation.md installs what its rules import", async () => {
+  const [rules] = /^```js\n.*?^```\n/ms.exec(read("validation.md"));
+  const [commands] = /^npm install .*\nyarrow serve .*/m.exec(read("validation.md"));
+  const started = page(`${commands} --listen 127.0.0.1:4321 &\nyarrow wait`, "ready,…");
+  expect(await followGuide(rules.replace("js", "js rules.mjs") + started)).toEqual([]);
+});
+
 /** Sections that a reader follows from their heading to the next one of the same level. */
 const SECTIONS = [
   ["backup-and-restore.md", "Take backups on a follower"],

@@ -18,7 +18,7 @@ clusterDomain: cluster.local
 peerKey:
   # A Secret with an Ed25519 private key in `identity.key`. Default: generate one at installation and keep it.
   existingSecret: ""
-# The public key (ed25519:...) of the cluster's owner, who invites peers outside Kubernetes.
+# The public key (ed25519:...) of the cluster's owner, who invites, promotes and expels peers outside Kubernetes.
 owner: ""
 
 # Client authentication. If all three are empty, the chart generates a signing key at installation and keeps it.
