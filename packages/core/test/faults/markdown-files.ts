@@ -4,10 +4,16 @@ import { YarrowError } from "@yarrow/protocol";
 
 const FILE = "---\ntags: [a]\n---\n\n# Imported\n";
 
-/** A retry at any peer must find the whole file or nothing, and must not double it. It uses a document of its own. */
-export function importMarkdownFile({ name, user, ledger, application }) {
+/** A retry at any peer must find each whole file or nothing, and must not double it. It uses documents of its own. */
+export function importMarkdownFile(context) {
+  const imports = ["markdown", "text"].map((format) => importAs(format, context));
+  return async (peer) => {
+    for (const importAt of imports) await importAt(peer);
+  };
+}
+
+function importAs(format, { name, user, ledger, application }) {
   const own = `${name}/file-${ledger.richText.size}`;
-  const format = ledger.richText.size % 2 === 0 ? "markdown" : "text";
   ledger.richText.set(own, undefined);
   return async (peer) => {
     const headers = { ...(await application.headersOf(user)), "content-type": "text/markdown" };
