@@ -89,7 +89,6 @@ catalogs:
       version: 4.6.7
 
 overrides:
-  '@hocuspocus/extension-sqlite>better-sqlite3': 13.2.0
   '@y/websocket-server>@y/protocols': 1.0.6-1
   '@y/websocket-server>yjs': ^13.6.9
 
@@ -360,9 +359,6 @@ importers:
         specifier: 'catalog:'
         version: 2.9.1
     devDependencies:
-      '@hocuspocus/extension-sqlite':
-        specifier: 4.7.0
-        version: 4.7.0(y-protocols@1.0.7(yjs@13.6.33))(yjs@13.6.33)
       '@hocuspocus/provider':
         specifier: 4.8.0
         version: 4.8.0(y-protocols@1.0.7(yjs@13.6.33))(yjs@13.6.33)
@@ -420,9 +416,6 @@ importers:
       y-websocket:
         specifier: 'catalog:'
         version: 3.1.0(yjs@13.6.33)
-      y-websocket-2:
-        specifier: npm:y-websocket@2.1.0
-        version: y-websocket@2.1.0(yjs@13.6.33)
       yjs:
         specifier: 'catalog:'
         version: 13.6.33
@@ -1290,14 +1283,6 @@ packages:
 
   '@hocuspocus/common@4.8.0':
     resolution: {integrity: sha512-UI8Vye3mds2aMUHaWfwkDq0+257JUpvKa0nyAOjXWLfyhYHsAq8eku+ynZc/PaShyOci/VD54cW/rLQJGHHPKg==}
-
-  '@hocuspocus/extension-database@4.7.0':
-    resolution: {integrity: sha512-ykFVejsb60i00jknlpQwudGOfC6sr1Gkm/GHFkrGkNspeYsQ65KRInBZkNXcH3gyim89vM5j2RXk4L9Sug6Xog==}
-    peerDependencies:
-      yjs: ^13.6.8
-
-  '@hocuspocus/extension-sqlite@4.7.0':
-    resolution: {integrity: sha512-bNG3e8APUn8pHmrpMfqhU/IHvoEx/zyYX0jJxjAqlYYjL48BOEsKXjLRZND0XLYub8Ix6RB2bhL8JhN1QBkPTw==}
 
   '@hocuspocus/provider@2.15.3':
     resolution: {integrity: sha512-oadN05m+KL4ylNKVo5YspNG4MXkT2Y+FUFzrgigpQeTjQibkPUwCNmUnkUxMgrGRgxb+O0lJCfirFIJMxedctA==}
@@ -5572,24 +5557,6 @@ snapshots:
   '@hocuspocus/common@4.8.0':
     dependencies:
       lib0: 0.2.120
-
-  '@hocuspocus/extension-database@4.7.0(y-protocols@1.0.7(yjs@13.6.33))(yjs@13.6.33)':
-    dependencies:
-      '@hocuspocus/server': 4.8.0(y-protocols@1.0.7(yjs@13.6.33))(yjs@13.6.33)
-      yjs: 13.6.33
-    transitivePeerDependencies:
-      - srvx
-      - y-protocols
-
-  '@hocuspocus/extension-sqlite@4.7.0(y-protocols@1.0.7(yjs@13.6.33))(yjs@13.6.33)':
-    dependencies:
-      '@hocuspocus/extension-database': 4.7.0(y-protocols@1.0.7(yjs@13.6.33))(yjs@13.6.33)
-      better-sqlite3: 13.2.0
-      kleur: 4.1.5
-    transitivePeerDependencies:
-      - srvx
-      - y-protocols
-      - yjs
 
   '@hocuspocus/provider@2.15.3(y-protocols@1.0.7(yjs@13.6.33))(yjs@13.6.33)':
     dependencies:

@@ -57,8 +57,6 @@ catalog:
   yjs: ^13.6.9
   zod: 4.6.7
 overrides:
-  # The extension's own range excludes the first release with prebuilt binaries.
-  "@hocuspocus/extension-sqlite>better-sqlite3": 13.2.0
   # The server's own ranges install two incompatible copies of Yjs. These versions work together.
   "@y/websocket-server>@y/protocols": 1.0.6-1
   "@y/websocket-server>yjs": ^13.6.9
