@@ -130,8 +130,7 @@ async function own(
   if (isNew)
     note(
       `created the cluster owner's key: ${file}`,
-      "Only this key can admit peers, expel them, or promote one that was invited as a follower.",
-      "Keep it secret, and keep a copy on another machine.",
+      "Only this key can admit peers, expel them, or promote one that was invited as a follower. Keep a secret copy on another machine.",
     );
   const away = status.links
     .filter(({ state }) => state !== "open")
