@@ -12,6 +12,7 @@ import { editFragment } from "./diff/edit-fragment.ts";
 import { editValue } from "./diff/edit-value.ts";
 import { EditorSchema } from "./schema/editor-schema.ts";
 import { ITEMS_MAX } from "./limits.ts";
+import type { BlockMemo } from "./formats/markdown/block-memo.ts";
 import { hasBreakTagsAsText } from "./formats/markdown/markdown-checks.ts";
 import { Differences } from "./formats/markdown/markdown-differences.ts";
 import { applyMarkdown } from "./formats/markdown/markdown-edit.ts";
@@ -39,6 +40,7 @@ export function renderRoot(
   doc: Y.Doc,
   given: string | undefined,
   format: ContentFormat,
+  memo?: BlockMemo,
 ): { root: string; text: string } {
   const { root, kind, others } = chooseRoot(doc, given, format);
   if (others.length > 0) throw missingRoot(root, others);
@@ -49,7 +51,7 @@ export function renderRoot(
     return { root, text: JSON.stringify(rootValue(shared, kind ?? emptyKind(shared))) };
   }
   const document = readFragment(doc.getXmlFragment(root));
-  return { root, text: format === "markdown" ? writeMarkdown(document) : JSON.stringify(toJson(document)) };
+  return { root, text: format === "markdown" ? writeMarkdown(document, memo) : JSON.stringify(toJson(document)) };
 }
 
 /** Like {@link renderRoot}, but a root that only the `later` state has reads as empty. */

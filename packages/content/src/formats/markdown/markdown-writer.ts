@@ -6,6 +6,8 @@
  */
 import { YarrowError } from "@yarrow/protocol";
 import { hasNestedBlocks, isBlockNote, toBlockNote } from "../../schema/blocknote.ts";
+import { blockKey } from "./block-memo.ts";
+import type { BlockMemo } from "./block-memo.ts";
 import { Differences } from "./markdown-differences.ts";
 import { writeInlineForFile } from "./markdown-escapes.ts";
 import { STYLES, writeInline } from "./markdown-inline.ts";
@@ -35,8 +37,8 @@ export interface FileText {
   readonly embedded: readonly RichNode[];
 }
 
-export function writeMarkdown(document: RichNode): string {
-  return joinBlocks(markdownBlocks(document).map((block) => block.write()));
+export function writeMarkdown(document: RichNode, memo?: BlockMemo): string {
+  return joinBlocks(markdownBlocks(document).map((block) => block.write(memo)));
 }
 
 /** A file is for other programs, and has fewer escapes, which would disable their own syntax. */
@@ -49,7 +51,7 @@ export function writeMarkdownFile(document: RichNode): FileText {
 export interface MarkdownBlock {
   /** The stored blocks that it shows. */
   readonly sources: readonly View[];
-  readonly write: () => string;
+  readonly write: (memo?: BlockMemo) => string;
   readonly writeForFile: () => FileText;
   /** Skips the verification, which takes most of the time and rarely changes the result. */
   readonly guess: () => string;
@@ -91,7 +93,10 @@ export function markdownBlocks(document: RichNode, part: RichNode = document): M
     const asJson = (): string => sources.map(({ node }) => embed(node)).join("\n\n");
     return {
       sources,
-      write: () => verified("write") ?? asJson(),
+      write: (memo) => {
+        if (memo === undefined) return verified("write") ?? asJson();
+        return memo(blockKey(sources, [target, alternates[index]]), () => verified("write")) ?? asJson();
+      },
       writeForFile: () => {
         const text = verified("file");
         return text === undefined ? { text: asJson(), embedded: [block.node] } : { text, embedded: exactNodes(block) };
