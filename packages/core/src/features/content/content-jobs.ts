@@ -49,6 +49,7 @@ import { SMALL_DOCUMENT_BYTES_MAX, SMALL_VALUES_MAX } from "./limits.ts";
 import { keepPatched, takePatched } from "./patched-docs.ts";
 import type { LoadedDoc } from "./patched-docs.ts";
 import { readParts } from "./recent-states.ts";
+import { renderMarkdownAgain } from "./stored-markdown.ts";
 
 /** The current state of a document. It has no parts if the document is deleted or was never written. */
 interface Current extends Base {
@@ -115,9 +116,12 @@ function valuesIn(value: unknown): number {
   return Object.values(value).reduce((sum: number, field) => sum + 1 + valuesIn(field), 0);
 }
 
-function read(folder: string, name: string, { root, format, update, isBase }: ContentRead): RenderedContent {
+function read(folder: string, name: string, request: ContentRead): RenderedContent {
+  const { root, format, update, isBase, isRepeated } = request;
   if (update !== undefined) {
     const doc = load(isBase === true ? [update] : skipTombstones([update]));
+    if (isRepeated === true && format === "markdown")
+      return { format, ...renderMarkdownAgain(folder, name, doc, root), base: "", fingerprint: "" };
     const later = (): Y.Doc => load(withSnapshot(folder, (store) => readCurrent(store, name)).parts);
     const rendered = isBase === true ? renderEarlier(doc, later, root, format) : renderRoot(doc, root, format);
     return { format, ...rendered, base: "", fingerprint: "" };
