@@ -52,6 +52,7 @@ import type { PeerCredentials } from "./members/credentials.ts";
 import { LinkGuard } from "./links/link-guard.ts";
 import { LinkSockets } from "./links/link-sockets.ts";
 import type { LinkSocketsOptions } from "./links/link-sockets.ts";
+import { PeerDemotion } from "./peer-demotion.ts";
 import { StuckLinks } from "./links/stuck-links.ts";
 import { ServedNames } from "./scopes/served-names.ts";
 import type { Hosting } from "./server/hosting.ts";
@@ -130,6 +131,7 @@ export class PeerServices {
   readonly backups: Backups;
   readonly transfers: TransferGiver;
   readonly features: Features;
+  readonly demotion: PeerDemotion;
   readonly members: MemberAdmin;
   readonly peerNames: PeerNames;
   readonly activity: Activity = new Activity();
@@ -214,6 +216,7 @@ export class PeerServices {
     });
     this.transfers = new TransferGiver({ ...parts, saveProgress: () => this.features.queue.saveMarks() });
     this.features = this.#createFeatures();
+    this.demotion = new PeerDemotion({ ...parts, queue: this.features.queue, peerNames: this.peerNames });
     this.features.conflicts.onChanged((name, count) => this.#conflictWatch.changed(name, count));
     this.members = this.#createMemberAdmin();
     this.limits = new LimitWatch({ ...parts, ...this.#forWatches(), log: options.log });
@@ -237,6 +240,7 @@ export class PeerServices {
       () => this.activity.close(),
       () => this.#parts.replica.unloadRules(),
       shareReplicaBudgets(this.#parts.replica.config, options.config),
+      () => this.demotion.close(),
       watchTrust(trust, () => this.loop.submit({ type: "credentials-changed" }), log, this.problems),
       watchSyncs(store.syncs, this.problems),
       this.stall.start(store.syncs, options.delays.diskStallMs),
@@ -324,6 +328,7 @@ export class PeerServices {
     this.#stuckLinks.observe(fact);
     this.queries.observe(fact);
     this.features.observe(fact);
+    this.demotion.observe(fact);
     this.members.observe(fact);
     this.limits.observe(fact);
     this.repairs.observe(fact);
@@ -413,7 +418,7 @@ export class PeerServices {
       settings: options,
       problems: this.problems,
       peerNames: this.peerNames,
-      hasList: options.trust !== undefined,
+      trust: options.trust,
       markFolder: () => this.#parts.store.markAccessControlled(),
       clusterId: () => replica.status(clock()).clusterId,
       submit: (event) => this.loop.submit(event),

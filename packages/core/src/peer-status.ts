@@ -36,6 +36,7 @@ function describe(running: PeerContext, status: ReplicaStatus): PeerStatus {
     publicKey: formatKey(parts.credentials.publicKey),
     role: status.role,
     rememberedRole: status.rememberedRole,
+    demotion: services.demotion.status,
     writers: writersOf(running, status),
     upstream: status.upstream,
     state: stateOf(running, status),

@@ -31,6 +31,7 @@ import {
 import { decodeMadeOn } from "./made-on.ts";
 import { decodeMetered } from "./metered-message.ts";
 import type { Beat, DocumentDifference, DocumentSummary, Message, NodeContent, Postponed } from "./message.ts";
+import { decodeOtherWriters } from "./other-writers.ts";
 import type { Reader } from "./reader.ts";
 import { decodeRevocations } from "./revocations-sum.ts";
 import type { OrdinalRange } from "./tree-message.ts";
@@ -250,7 +251,7 @@ function decodeLag(type: Message["type"], reader: Reader): Message | undefined {
         })),
       };
     case "lag-report":
-      return { type, lagMs: maybe(reader), behind: decodeBehind(reader) };
+      return { type, lagMs: maybe(reader), behind: decodeBehind(reader), otherWriters: decodeOtherWriters(reader) };
     default:
       return undefined;
   }

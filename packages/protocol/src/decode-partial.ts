@@ -5,6 +5,7 @@ import { documentHeader, flag } from "./decode-fields.ts";
 import { YarrowError } from "./error.ts";
 import { BATCH_DOCUMENTS_MAX, DOCUMENT_BYTES_MAX, PRINCIPAL_BYTES_MAX, SEGMENTS_PER_MESSAGE_MAX } from "./limits.ts";
 import { Reader } from "./reader.ts";
+import { DEMOTION_ROUND_MIN } from "./version.ts";
 
 /** The bytes of an update from `offset` on, as far as they have arrived. They share memory with the message. */
 export interface PartialUpdate extends DocumentHeader {
@@ -24,6 +25,19 @@ export function decodePartial(beginning: Uint8Array): PartialUpdate[] {
     if (!(error instanceof YarrowError)) throw error;
   }
   return updates;
+}
+
+/** Whether these are the first bytes of an answer to a demoted peer's comparison. */
+export function beginsDemotionReply(beginning: Uint8Array): boolean {
+  const [code] = beginning;
+  if (code !== TYPE_CODES.nodes && code !== TYPE_CODES.documents) return false;
+  const reader = new Reader(beginning, 1);
+  try {
+    return reader.varUint() >= DEMOTION_ROUND_MIN && (code === TYPE_CODES.nodes || flag(reader));
+  } catch (error) {
+    if (error instanceof YarrowError) return false;
+    throw error;
+  }
 }
 
 function* readUpdates(reader: Reader): Generator<PartialUpdate> {

@@ -27,6 +27,7 @@ import { encodeMadeOn } from "./made-on.ts";
 import type { MeteredMessage } from "./metered-message.ts";
 import { encodeMetered } from "./metered-message.ts";
 import { fromHex } from "./reader.ts";
+import { encodeOtherWriters } from "./other-writers.ts";
 import { encodeRevocations } from "./revocations-sum.ts";
 import type { TransferMessage } from "./transfer-message.ts";
 import type { TreeMessage } from "./tree-message.ts";
@@ -242,7 +243,8 @@ function encodeRepair(encoder: Encoder, message: RepairMessage): void {
       });
     case "lag-report":
       maybe(encoder, message.lagMs);
-      return encodeBehind(encoder, message.behind);
+      encodeBehind(encoder, message.behind);
+      return encodeOtherWriters(encoder, message.otherWriters);
     case "verify-page":
       uint(encoder, message.request);
       raw(encoder, message.root);

@@ -39,9 +39,11 @@ export {
   WALK_MAX,
 } from "./limits.ts";
 export {
+  DEMOTION_ROUND_MIN,
   EPHEMERAL_SINCE_VERSION,
   EXPRESS_ROUND,
   FEATURE_COMPRESSION,
+  FEATURE_DEMOTION,
   FEATURE_EPHEMERAL,
   FEATURE_EXPRESS_REPAIR,
   FEATURE_LATE_STAGE,
@@ -117,7 +119,7 @@ export type {
 export { decodeFrame, decodeMessage, decodePresenceFrame, encodeFrame, encodeMessage, isGossipFrame } from "./codec.ts";
 export { encodeWith } from "./encode-with.ts";
 export type { PartialUpdate } from "./decode-partial.ts";
-export { decodePartial } from "./decode-partial.ts";
+export { beginsDemotionReply, decodePartial } from "./decode-partial.ts";
 export type { Deflated, Kept, KeptUpdate, Remainder } from "./transfer-message.ts";
 export type { StatementRange } from "./version-7-fields.ts";
 export { STATEMENT_HASH_BYTES, STATEMENT_HASHES_MAX, STATEMENT_RANGES_MAX } from "./version-7-fields.ts";

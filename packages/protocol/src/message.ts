@@ -473,6 +473,8 @@ export interface BeatWriter {
 /** A follower's replication lag, sent upstream for display. Undefined values are unknown. */
 export interface LagReport {
   readonly type: "lag-report";
+  /** The writers besides the receiver that the sender hears. Absent if there are none, and in earlier releases. */
+  readonly otherWriters?: readonly PeerId[] | undefined;
   readonly lagMs: number | undefined;
   readonly behind: { readonly updates: number; readonly bytes: number } | undefined;
 }

@@ -64,5 +64,11 @@ export const EPHEMERAL_SINCE_VERSION = 8;
 /** Round numbers from this one belong to the hand-over of an ephemeral peer. */
 export const HAND_OVER_ROUND_MIN = 2 ** 44;
 
+/** Round numbers from this one belong to a demotion. */
+export const DEMOTION_ROUND_MIN = 2 ** 45;
+
+/** The feature bit of a peer that confirms a demotion in either role, and names its other writers in `lag-report`. */
+export const FEATURE_DEMOTION = 8_192;
+
 /** The WebSocket subprotocol that marks a connection as a link between peers. */
 export const LINK_SUBPROTOCOL = "yarrow.peer.1";

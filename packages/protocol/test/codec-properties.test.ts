@@ -127,7 +127,7 @@ const FIELDS: { readonly [T in Message["type"]]: { readonly [field: string]: fc.
     added: list(key),
     removed: list(key),
   },
-  "lag-report": { lagMs: known, behind },
+  "lag-report": { lagMs: known, behind, otherWriters: fc.constantFrom(undefined, ["a0".repeat(16), "b1".repeat(16)]) },
   recall: { sequence: uint },
   interest: {
     origin: origin.origin,

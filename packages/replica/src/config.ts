@@ -257,8 +257,8 @@ export interface ReplicaConfig {
    */
   readonly readerPatienceMs: number;
   /**
-   * How long a demoted writer gives other peers to fetch its writes. Lower: its last writes may remain only on that
-   * peer. Higher: its links keep the writer role for longer.
+   * How long a demoted writer waits on a link on which its writes make no progress. Lower: a short stall leaves them
+   * only on that peer. Higher: such a link keeps the writer role for longer.
    */
   readonly roleDrainMs: number;
   /** Concurrent requests that wait for copies. Further `saved({ copies })` calls fail. */
@@ -353,7 +353,7 @@ export const REPLICA_DEFAULTS: ReplicaConfig = {
   interestOriginsMax: 1_024,
   interestKeysMax: 262_144,
   readerPatienceMs: 5_000,
-  roleDrainMs: 2_000,
+  roleDrainMs: 10_000,
   copyRequestsMax: 10_000,
   copiesHeldBytesMax: 8 * MIB,
   copiesHeldTotalBytesMax: 256 * MIB,

@@ -490,6 +490,16 @@ export type Fact =
       /** If every configured address refuses this peer: each address with its reason. */
       readonly refusals: readonly string[];
     }
+  /** Faults of a writer that an operator must repair. They hold until the next such fact. */
+  | {
+      readonly kind: "role-faults";
+      /** Peers that admit this one only as a follower. */
+      readonly refusedBy: readonly PeerId[];
+      /** Followers with data that neither this writer nor any other that they hear has. */
+      readonly ahead: readonly PeerId[];
+    }
+  /** A linked peer has confirmed a demotion, or the demotion has ended. */
+  | { readonly kind: "demotion-advanced" }
   /** For some time, a follower has had updates of this many documents that this writer lacks. */
   | {
       readonly kind: "follower-ahead";

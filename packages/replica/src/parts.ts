@@ -5,6 +5,7 @@
 import type { ClusterId, PeerId, ProcessId, Role } from "@yarrow/protocol";
 import {
   FEATURE_COMPRESSION,
+  FEATURE_DEMOTION,
   FEATURE_EPHEMERAL,
   FEATURE_EXPRESS_REPAIR,
   FEATURE_PIECES_LAST,
@@ -23,6 +24,7 @@ import { Compactor } from "./compaction/compactor.ts";
 import { Sweeper } from "./compaction/sweeper.ts";
 import type { ReplicaConfig } from "./config.ts";
 import type { CopiesPolicy } from "./copies/copies-policy.ts";
+import { Demotion } from "./demotion/demotion.ts";
 import { Custodian } from "./departure/custodian.ts";
 import { Departure } from "./departure/departure.ts";
 import { createFingerprintKey } from "./document/lattice/fingerprint.ts";
@@ -43,6 +45,7 @@ import type { Link } from "./links/link.ts";
 import { LinkHealth } from "./links/link-health.ts";
 import { Links } from "./links/links.ts";
 import type { LinksOptions } from "./links/links-options.ts";
+import { RoleFaults } from "./links/role-faults.ts";
 import { Directory } from "./membership/directory.ts";
 import type { Trouble } from "./membership/directory.ts";
 import { HighWater } from "./membership/high-water.ts";
@@ -142,7 +145,7 @@ export function assembleParts(options: PartsOptions) {
   const joining = (): boolean => options.clusterId() === undefined;
   const suspect = (link: LinkId, at: number): void => reconciler.suspect(link, at);
   const askDigest = (link: Link): void => reconciler.sendDigest(link, true);
-  const roles: Roles = new Roles({ config, store, links: () => links, askDigest, emit }, options.initialRole);
+  const roles: Roles = new Roles({ store, links: () => links, demotion: () => demotion, emit }, options.initialRole);
   const role = (): Role => roles.role;
   const refusal = (name?: string): RoleRefusal | undefined => roles.refusal(name);
 
@@ -174,6 +177,7 @@ export function assembleParts(options: PartsOptions) {
   const reconciler: Reconciler = new Reconciler({ ...options, ...documents, equal: options.linkEqual, lag, filling });
   const partial: PartialMessages = new PartialMessages({ ...documents, replication, reconciler });
   const departure: Departure = new Departure({ ...options, ...documents, links, roles, reconciler, filling });
+  const demotion: Demotion = new Demotion({ ...options, ...documents, links, filling, askDigest });
   const announcing = { catalog, links, reconciler, lag, role, departure };
   const publisher: Publisher = new Publisher({ ...options, ...spreading, ...announcing });
   const evict = (name: string, detail: string): void => subscribers.quarantine(name, detail);
@@ -193,6 +197,7 @@ export function assembleParts(options: PartsOptions) {
     reconciler,
     publisher,
     departure,
+    demotion,
     custodian: new Custodian({ ...options, replication, departure, filling, roles }),
     lag,
     freshReads,
@@ -214,7 +219,7 @@ export function timedParts(parts: Parts): readonly Waking[] {
     { when: "beforeCommit", part: parts.links },
     { when: "beforeCommit", part: parts.copies },
     { when: "beforeCommit", part: parts.confirmations },
-    { when: "afterCommit", part: parts.roles },
+    { when: "afterCommit", part: parts.demotion },
     { when: "afterCommit", part: parts.records },
     { when: "beforeCommit", part: parts.repairs.marking },
     { when: "afterCommit", part: parts.repairs },
@@ -226,6 +231,7 @@ export function timedParts(parts: Parts): readonly Waking[] {
     { when: "afterCommit", part: parts.sites },
     { when: "afterCommit", part: parts.membership },
     { when: "afterCommit", part: parts.linkHealth },
+    { when: "afterCommit", part: parts.roleFaults },
     { when: "afterCommit", part: parts.highWater },
     { when: "afterCommit", part: parts.phase },
     { when: "afterCommit", part: parts.filling },
@@ -266,6 +272,7 @@ function assembleLinks(
   const offered =
     FEATURE_EXPRESS_REPAIR |
     FEATURE_RESUMPTION |
+    FEATURE_DEMOTION |
     (options.ephemeral ? FEATURE_EPHEMERAL : 0) |
     (options.compression ? FEATURE_COMPRESSION : 0);
   const links: Links = new Links({
@@ -281,6 +288,7 @@ function assembleLinks(
     },
     named: (link, name) => sites.list.named(link, name),
     spared: (peerId) => sites.list.spared(peerId),
+    roleRefused: (peerId, at) => roleFaults.refused(peerId, at),
     opened: options.linkOpened,
     ended: options.linkEnded,
   });
@@ -288,7 +296,9 @@ function assembleLinks(
   const readiness: Readiness = new Readiness({ ...common, ...waits, links }, now);
   const filling: Filling = new Filling({ ...common, ...documents, membership, links, readiness }, now);
   const sites: Sites = new Sites({ ...common, membership, links, readiness, filling }, now);
-  return { directory, membership, links, readiness, filling, sites, linkHealth: new LinkHealth({ ...common, links }) };
+  const roleFaults: RoleFaults = new RoleFaults({ ...common, ...documents, links });
+  const linkHealth = new LinkHealth({ ...common, links });
+  return { directory, membership, links, readiness, filling, sites, linkHealth, roleFaults };
 }
 
 /** Creates the address directory with the configured peers. */

@@ -37,6 +37,7 @@ import type { Hold } from "./membership/membership.ts";
 import type { Moment, Parts } from "./parts.ts";
 import { assembleParts, timedParts } from "./parts.ts";
 import type { QuarantinedDocument } from "./quarantine/quarantine.ts";
+import type { ReplicaDemotionStatus } from "./demotion/demotion.ts";
 import type { RoleRefusal } from "./roles.ts";
 import { completeMs, knowsPeers, mayLag } from "./sites/completeness.ts";
 import type { NeighbourStore } from "./sites/site-list.ts";
@@ -228,6 +229,11 @@ export class Replica {
   /** The links and indirect peers of a current `status`, with the sites that are away and all health reports. */
   sites(status: ReplicaStatus, now: number): SitesStatus {
     return this.#parts.sites.describe(status, this.#parts, now);
+  }
+
+  /** The progress or outcome of the last demotion. Undefined on a writer, and until this process has been demoted. */
+  get demotion(): ReplicaDemotionStatus | undefined {
+    return this.#parts.demotion.status;
   }
 
   /** The fingerprint of the whole set, as in `status`. */
@@ -574,6 +580,7 @@ export class Replica {
     this.#parts.resumption.linkOpened(link);
     this.#parts.express.linkOpened(link, now);
     this.#parts.filling.linkOpened(link, now);
+    this.#parts.demotion.linkOpened(link);
     // The messages above carry no content, and so need not wait for a hold.
     this.#parts.revocations.begin(link);
     this.#later.push((then) => {

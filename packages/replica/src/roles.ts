@@ -5,12 +5,12 @@
  * 1. A follower rejects local writes from the moment the role change is durable. Earlier commits are kept.
  * 2. A link keeps one role from its handshake until it closes. A role change therefore closes all links and redials
  *    them immediately.
- * 3. A demoted writer first lets other peers fetch its writes, because afterwards only its own followers would accept
- *    them. It waits at most `roleDrainMs`. Anything left is not lost, and the writers report it (see `surplus.ts`).
+ * 3. A demoted writer first sends its data on each link (see `demotion/`), because afterwards only its own followers
+ *    would accept it. Anything left stays on its disk, and the writers report it (see `surplus.ts`).
  * 4. A role set by command is stored with the data, and overrides the role configured at later starts.
  */
 import type { PeerId, Role, YarrowErrorCode } from "@yarrow/protocol";
-import type { ReplicaConfig } from "./config.ts";
+import type { Demotion } from "./demotion/demotion.ts";
 import { isReservedName } from "./document/names/reserved-names.ts";
 import type { Effect } from "./effect.ts";
 import type { SetRole } from "./event.ts";
@@ -20,10 +20,9 @@ import type { Store } from "./store.ts";
 import { StoreFullError } from "./store.ts";
 
 export interface RolesParts {
-  readonly config: ReplicaConfig;
   readonly store: Store;
   readonly links: () => Links;
-  readonly askDigest: (link: Link) => void;
+  readonly demotion: () => Demotion;
   readonly emit: (effect: Effect) => void;
 }
 
@@ -42,8 +41,6 @@ export class Roles {
   #role: Role;
   #remembered: Role | undefined;
   #isDemoting = false;
-  /** The links keep the previous role until this time at the latest. */
-  #drainUntil = Number.POSITIVE_INFINITY;
 
   /** `initial` applies if no role was ever set by command. */
   constructor(parts: RolesParts, initial: Role) {
@@ -86,7 +83,7 @@ export class Roles {
 
   /** Call when nothing is staged. */
   set({ request, role, isPreparing }: SetRole, now: number): void {
-    const { store, emit, links, config, askDigest } = this.#parts;
+    const { store, emit, links, demotion } = this.#parts;
     this.#isDemoting = isPreparing === true && role === "follower";
     if (isPreparing) return emit({ type: "role-set", request, role: this.#role, failure: undefined });
     try {
@@ -99,28 +96,13 @@ export class Roles {
     const changed = role !== this.#role;
     this.#remembered = role;
     this.#role = role;
-    if (changed) {
-      emit({ type: "observe", fact: { kind: "role", role } });
-      this.#drainUntil = role === "follower" ? now + config.roleDrainMs : now;
-      for (const link of links().open()) {
-        link.equal = false;
-        askDigest(link);
-      }
+    if (changed) emit({ type: "observe", fact: { kind: "role", role } });
+    if (role === "follower") demotion().begin();
+    else {
+      demotion().cancel();
+      links().renew(role, now);
     }
     emit({ type: "role-set", request, role, failure: undefined });
-  }
-
-  /** Call when nothing is staged. */
-  wake(now: number): void {
-    if (this.#drainUntil === Number.POSITIVE_INFINITY) return;
-    const links = this.#parts.links();
-    if (now < this.#drainUntil && links.open().some((link) => link.takesOurs && !link.equal)) return;
-    this.#drainUntil = Number.POSITIVE_INFINITY;
-    links.renew(this.#role, now);
-  }
-
-  nextDeadline(): number {
-    return this.#drainUntil;
   }
 
   #linked(choose: (link: Link) => boolean): { readonly peerId: PeerId; readonly url: string | undefined }[] {

@@ -31,6 +31,11 @@ export interface PeerStatus {
   readonly role: Role;
   /** The role last set by `promote`, `demote` or `setRole`, if any. */
   readonly rememberedRole: Role | undefined;
+  /**
+   * Whether the linked peers have this peer's data after `demote` or `setRole("follower")`. Undefined on a writer, and
+   * after a restart until the demotion is repeated.
+   */
+  readonly demotion?: DemotionStatus | undefined;
   /** The known writers and their addresses: this peer if it is a writer, and the linked writers. */
   readonly writers: readonly PeerPlace[];
   /** Linked followers that this peer replicates from. If no writer is known here, one of them may know one. */
@@ -139,6 +144,21 @@ export interface PeerStatus {
   readonly spaces?: readonly SpaceStatus[] | undefined;
 }
 
+/** The progress or outcome of a demotion. */
+export interface DemotionStatus {
+  /** `confirmed`: at least one peer was linked, and each has stored all that this peer had when it was demoted. */
+  readonly state: "sending" | "confirmed" | "unconfirmed";
+  /** The peers that were linked during the demotion. Promote only one that is `confirmed`. */
+  readonly peers: readonly {
+    readonly peerId: PeerId;
+    readonly name: string | undefined;
+    readonly url: string | undefined;
+    readonly state: "sending" | "confirmed" | "unconfirmed";
+    /** Why it is not confirmed, as the rest of a sentence about it. */
+    readonly detail: string | undefined;
+  }[];
+}
+
 export interface MembersStatus {
   /**
    * What controls admission. `nobody`: every peer of the cluster may link. `list`: the `trust` list. `owner`: the
@@ -148,6 +168,8 @@ export interface MembersStatus {
   /** The public key of the cluster's owner, if it has one. */
   readonly owner: string | undefined;
   readonly known: readonly MemberStatus[];
+  /** The file of the `trust` list, and the role that it gives to this peer's own key, if any. */
+  readonly trust?: { readonly file: string; readonly role: Role | undefined } | undefined;
 }
 
 export interface MemberStatus {

@@ -104,6 +104,8 @@ const LOG_ENTRIES: { readonly [K in Fact["kind"]]: LogEntry | undefined } = {
   "reconciliation-stuck": { level: "error", message: "anti-entropy is making no progress" },
   "reconciliation-resumed": undefined,
   "link-health": undefined,
+  "role-faults": undefined,
+  "demotion-advanced": undefined,
   "follower-ahead": {
     level: "error",
     message: "a follower has changes that this writer lacks; promote the follower temporarily to recover them",

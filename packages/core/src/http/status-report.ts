@@ -25,6 +25,7 @@ const unknownAmount = z.number().nullable();
 const role = z.enum(["writer", "follower"]) satisfies z.ZodType<Role>;
 const peerId = text<PeerId>();
 
+const demotionState = z.enum(["sending", "confirmed", "unconfirmed"]);
 const peerAddress = z.object({ peerId, url: z.string().nullable() });
 const behind = z.object({ lagMs: unknownAmount, updatesBehind: unknownAmount, bytesBehind: unknownAmount });
 
@@ -223,6 +224,10 @@ export const statusReport: z.ZodType<StatusReport> = z.object({
         name: z.string().nullable(),
       }),
     ),
+    trust: z
+      .object({ file: z.string(), role: role.nullable() })
+      .nullable()
+      .describe("The list of trusted keys, and the role that it gives to this peer."),
   }),
   addresses: list(z.string()).describe("The addresses that this peer advertises."),
   version: z.string().describe("This peer's Yarrow version."),
@@ -254,6 +259,15 @@ export const statusReport: z.ZodType<StatusReport> = z.object({
     }),
   ).describe("Peers that are reached only through a linked peer."),
   background: list(z.string()).nullable().describe("Pending background work, one line for each part."),
+  demotion: z
+    .object({
+      state: demotionState,
+      peers: list(
+        peerAddress.extend({ name: z.string().nullable(), state: demotionState, detail: z.string().nullable() }),
+      ),
+    })
+    .nullable()
+    .describe("Whether the linked peers have this peer's data. Null unless this process was demoted."),
 });
 
 export function reportStatus(status: PeerStatus): StatusReport {

@@ -6,6 +6,8 @@ import { listSome } from "./link-advice.ts";
 
 const REMEDY = "run yarrow verify, and check the version, the disk and the log of both peers";
 const STALL_REMEDY = "check how long connections last on that line, and upgrade both peers";
+const ROLE_REMEDY = "list it as a writer in every trust list, or run yarrow promote with the owner's key, or demote it";
+const AHEAD_REMEDY = "to recover them, run yarrow promote, yarrow wait --equal and yarrow demote on that follower";
 
 export class StuckLinks {
   readonly #problems: Problems;
@@ -13,6 +15,7 @@ export class StuckLinks {
   /** The other peer's label, by link. */
   readonly #stuck = new Map<LinkId, string>();
   #health: Omit<Extract<Fact, { kind: "link-health" }>, "kind"> = { stalled: [], refusals: [] };
+  #roleFaults: Omit<Extract<Fact, { kind: "role-faults" }>, "kind"> = { refusedBy: [], ahead: [] };
 
   constructor(problems: Problems, label: (peerId: PeerId) => string = String) {
     this.#label = label;
@@ -24,18 +27,27 @@ export class StuckLinks {
       this.#stuck.set(fact.link, fact.peerId ? this.#label(fact.peerId) : "unknown");
     else if (fact.kind === "reconciliation-resumed") this.#stuck.delete(fact.link);
     else if (fact.kind === "link-health") this.#health = fact;
+    else if (fact.kind === "role-faults") this.#roleFaults = fact;
     else return;
     const details = [...this.#describe()];
     if (details.length === 0) this.#problems.end("replication");
     else this.#problems.report("replication", details.join("; "));
   }
 
+  #list(peers: readonly PeerId[]): string {
+    return listSome(peers.map((peerId) => this.#label(peerId)));
+  }
+
   *#describe(): Generator<string> {
     const { stalled, refusals } = this.#health;
+    const { refusedBy, ahead } = this.#roleFaults;
+    if (refusedBy.length > 0)
+      yield `peer ${this.#list(refusedBy)} refuses this writer, which it admits only as a follower; ${ROLE_REMEDY}`;
+    if (ahead.length > 0) yield `follower ${this.#list(ahead)} has changes that this writer lacks; ${AHEAD_REMEDY}`;
     if (this.#stuck.size > 0)
       yield `some documents keep differing from those of peer ${listSome([...this.#stuck.values()])}; ${REMEDY}`;
     if (stalled.length > 0) {
-      const peers = listSome(stalled.map((peerId) => this.#label(peerId)));
+      const peers = this.#list(stalled);
       yield `the link to peer ${peers} keeps reconnecting, but has stored nothing for ten minutes; ${STALL_REMEDY}`;
     }
     if (refusals.length > 0) yield `the link is refused at every configured address: ${listSome(refusals)}`;

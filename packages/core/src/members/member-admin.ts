@@ -12,6 +12,7 @@ import { missingAddress } from "./inviter.ts";
 import type { DialSettings } from "./inviter.ts";
 import type { Members } from "./members.ts";
 import type { PeerNames } from "./peer-names.ts";
+import type { TrustedKeys } from "./credentials.ts";
 import { formatKey, parseKey } from "./public-key.ts";
 
 /** Unreachable members that the problem names. The others are only counted. */
@@ -25,8 +26,8 @@ export interface MemberAdminParts {
   readonly settings: DialSettings & { readonly key?: unknown };
   readonly problems: Problems;
   readonly peerNames: PeerNames;
-  /** Whether the peer uses a list of trusted keys instead of membership. */
-  readonly hasList: boolean;
+  /** Set if the peer uses a list of trusted keys instead of membership. */
+  readonly trust: TrustedKeys | undefined;
   /** Makes older releases, which ignore membership, refuse the data folder. */
   readonly markFolder: () => void;
   readonly clusterId: () => ClusterId | undefined;
@@ -77,11 +78,12 @@ export class MemberAdmin {
   }
 
   get status(): MembersStatus {
-    const { members, hasList, settings, peerNames } = this.#parts;
+    const { members, trust, settings, peerNames } = this.#parts;
     const { owned, known } = members;
     return {
-      decidedBy: hasList ? "list" : owned !== undefined ? "owner" : settings.key === undefined ? "nobody" : "key",
+      decidedBy: trust ? "list" : owned !== undefined ? "owner" : settings.key === undefined ? "nobody" : "key",
       owner: owned === undefined ? undefined : formatKey(owned.owner),
+      trust: trust && { file: trust.file, role: trust.roleOf(members.publicKey) },
       known: known.map(({ peerId, publicKey, standing, at, invited }) => ({
         peerId,
         name: peerNames.of(peerId),

@@ -84,6 +84,8 @@ export function countFact(to: Instruments, fact: Fact): void {
     case "store-recovered":
     case "reconciliation-resumed":
     case "link-health":
+    case "role-faults":
+    case "demotion-advanced":
     case "duplicate-identity":
     case "no-link":
     case "unreachable":

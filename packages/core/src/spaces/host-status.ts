@@ -1,6 +1,7 @@
 /** The status of a host: a summary of each space, totals, and the problems of all of them. */
 import type { SpaceStatus } from "../api/spaces.ts";
 import type { PeerStatus } from "../api/status.ts";
+import { overallState } from "../base/demotion-state.ts";
 import type { Problem } from "../base/problems.ts";
 import { combineRoots } from "../scopes/combine.ts";
 import type { Directory } from "./directory.ts";
@@ -71,12 +72,15 @@ export class HostStatus {
     const root = this.#directory.root?.peer.status();
     const all = root === undefined ? [] : [root];
     const spaces: SpaceStatus[] = [];
+    const demotions = all.map(({ demotion }) => demotion);
     const problems = [...own.problems, ...(root?.problems ?? [])];
     for (const [name, space] of this.#directory.listed) {
       const status = space === "away" ? undefined : space.backend?.peer.status();
       if (status !== undefined) all.push(status);
       spaces.push(summarize(name, space, status));
-      if (space !== "away") problems.push(...this.#problemsOf(space, status));
+      if (space === "away") continue;
+      problems.push(...this.#problemsOf(space, status));
+      demotions.push(status?.demotion);
     }
     const sum = (of: (status: PeerStatus) => number): number => all.reduce((total, status) => total + of(status), 0);
     const count = (state: keyof PeerStatus["documents"]): number => sum(({ documents }) => documents[state]);
@@ -94,6 +98,7 @@ export class HostStatus {
         pending: count("pending"),
         quarantined: count("quarantined"),
       },
+      demotion: combineDemotions(demotions),
       conflicts: sum(({ conflicts }) => conflicts),
       repairs: sum(({ repairs }) => repairs),
       sessions: sum(({ sessions }) => sessions),
@@ -125,6 +130,11 @@ export class HostStatus {
   #uncopied({ name, backend }: Space, { state }: PeerStatus): string | undefined {
     return backend && state === "ready" ? describeUncopied(name, backend, this.#directory.root) : undefined;
   }
+}
+
+function combineDemotions(all: readonly PeerStatus["demotion"][]): PeerStatus["demotion"] {
+  if (all.every((one) => one === undefined)) return undefined;
+  return { state: overallState(all), peers: all.flatMap((one) => one?.peers ?? []) };
 }
 
 function troubleOf({ state, links }: PeerStatus): string | undefined {

@@ -82,6 +82,22 @@ export function differenceFor(
   });
 }
 
+/**
+ * Tells the sender of `theirs` whether we have that state, without any content. The update has only the deletions that
+ * `holdsNoted` needs, and must not be applied.
+ */
+export function receiptFor(entry: Entry, theirs: DocumentSummary): DocumentDifference {
+  const { name, incarnation, lattice } = entry;
+  if (!lacks(entry, theirs)) return { name, incarnation, fence: [], update: NOTHING, summary: undefined };
+  const differing = theirs.clients.filter(({ client, deletes }) => deletes !== lattice.clientDeleteDigest(client));
+  const clients = new Set(differing.map(({ client }) => client));
+  const deleteSet = lattice.encodeDeleteSet((client) => clients.has(client));
+  // The leading zero is the number of clients with structs.
+  const update = new Uint8Array(1 + deleteSet.length);
+  update.set(deleteSet, 1);
+  return { name, incarnation, fence: [], update, summary: summarise(entry) };
+}
+
 /** True when the other side holds something that we do not. */
 function lacks(entry: Entry, theirs: DocumentSummary): boolean {
   if (theirs.incarnation !== entry.incarnation) return theirs.incarnation > entry.incarnation;

@@ -10,6 +10,7 @@ import type {
   DocumentSummary,
   NodeContent,
   NodePath,
+  Nodes,
   NodesAsk,
   Remainder,
   Stream,
@@ -18,7 +19,9 @@ import type {
 import {
   BATCH_BYTES,
   BATCH_DOCUMENTS_MAX,
+  DEMOTION_ROUND_MIN,
   DOCUMENT_BYTES_MAX,
+  encodeMessage,
   equalBytes,
   EXPRESS_ROUND,
   FEATURE_PIECES_LAST,
@@ -40,7 +43,7 @@ import type { DocumentRow, Store } from "../store.ts";
 import type { Surplus } from "./surplus.ts";
 import type { BatchOptions } from "./batch.ts";
 import { Batch } from "./batch.ts";
-import { announcementOf, differenceBytes, differenceFor, nothingOf } from "./difference.ts";
+import { announcementOf, differenceBytes, differenceFor, nothingOf, receiptFor } from "./difference.ts";
 import type { Resumption } from "./resumption.ts";
 
 /**
@@ -92,7 +95,9 @@ export class Responder {
       for (const content of contents) bytes += contentBytes(content);
       answered++;
     }
-    link.answer({ type: "nodes", round: ask.round, nodes, answered });
+    const answer: Nodes = { type: "nodes", round: ask.round, nodes, answered };
+    if (ask.round >= DEMOTION_ROUND_MIN) answerDemoted(link, answer);
+    else link.answer(answer);
   }
 
   /** Describes a node. If the asker sent its own sums, describes the node's differing children instead. */
@@ -112,6 +117,7 @@ export class Responder {
 
   documents(link: Link, ask: DocumentsAsk, now: number): void {
     const { round } = ask;
+    if (round >= DEMOTION_ROUND_MIN) return this.#receipts(link, ask, now);
     // A peer that does not accept our changes gets an empty answer.
     if (!link.takesOurs) return link.answer({ type: "documents", round, reply: true, documents: [], omitted: [] });
     const summaries: DocumentSummary[] = [...ask.summaries];
@@ -135,6 +141,19 @@ export class Responder {
         this.#answer(link, { type: "documents", round, reply: true, documents, omitted, postponed }, remainders);
       },
     );
+  }
+
+  /** A demoted peer asks again about the documents that do not fit. */
+  #receipts(link: Link, { round, summaries }: DocumentsAsk, now: number): void {
+    const documents: DocumentDifference[] = [];
+    let bytes = 0;
+    for (const theirs of summaries) {
+      if (bytes >= BATCH_BYTES) break;
+      const receipt = receiptFor(this.#catalog.entry(theirs.name, now), theirs);
+      documents.push(receipt);
+      bytes += differenceBytes(receipt);
+    }
+    answerDemoted(link, { type: "documents", round, reply: true, documents, omitted: [] });
   }
 
   stream(link: Link, ask: StreamAsk, now: number): void {
@@ -257,6 +276,11 @@ export class Responder {
       }),
     );
   }
+}
+
+/** An answer that fits the window overtakes this peer's own backlog, for which a demoted peer does not wait. */
+function answerDemoted(link: Link, answer: Documents | Nodes): void {
+  link.answer(answer, encodeMessage(answer).length <= link.outgoing.windowBytes ? "control" : "repair");
 }
 
 function isLatePiece(link: Link, { name, incarnation }: DocumentRow): boolean {

@@ -46,6 +46,12 @@ export class Surplus {
     this.#emit({ type: "observe", fact });
   }
 
+  /** The most consecutive rounds, up to the current or the previous one, that have found the same document ahead. */
+  roundsAhead(link: Link): number {
+    const watched = this.#byLink.get(link.id);
+    return watched === undefined ? 0 : Math.max(0, ...watched.previous.values(), ...watched.current.values());
+  }
+
   /** Both sides are equal. */
   settled(link: Link): void {
     this.#byLink.delete(link.id);

@@ -29,7 +29,7 @@ const ANSWER_MS = 2_000;
 /** How long the stage in the hello of an earlier release counts as current. */
 const HELLO_MS = 2_000;
 
-const REFUSALS = {
+export const REFUSALS = {
   joining: "has not completed its initial sync",
   leaving: "is leaving too",
   lacking: "has not stored the pending updates or the list of members",
@@ -202,7 +202,7 @@ export class Attempt {
 }
 
 /** Returns all pending updates, in batches that each fit into a message. */
-function readPending(store: Store): PendingUpdate[][] {
+export function readPending(store: Store): PendingUpdate[][] {
   const batches: PendingUpdate[][] = [];
   let bytes = Number.POSITIVE_INFINITY;
   for (const name of store.listPendingNames()) {

@@ -1,6 +1,6 @@
 /**
- * The documents that a leaving peer is sending to one writer. A document stays here until a reply shows that the writer
- * has its noted state. Sending proves nothing, because the writer's disk may be full.
+ * The documents that a leaving or demoted peer is sending to one other peer. A document stays here until a reply shows
+ * that this peer has its noted state. Sending proves nothing, because its disk may be full.
  */
 import type { DocumentDifference, Documents, DocumentSummary } from "@yarrow/protocol";
 import { BATCH_BYTES, BATCH_DOCUMENTS_MAX } from "@yarrow/protocol";

@@ -162,7 +162,10 @@ export class Lag {
   /** Tells an upstream peer this follower's lag. */
   report(link: Link, now: number): void {
     link.lag.reportDueAt = now + this.#parts.config.lagReportMs;
-    link.send({ type: "lag-report", lagMs: this.lagMs(now), behind: this.#behind(now) });
+    const others = this.#count(now).filter((peerId) => peerId !== link.peerId);
+    const otherWriters =
+      others.length > 0 && link.hello?.role === "writer" ? others.slice(0, BEAT_WRITERS_MAX) : undefined;
+    link.send({ type: "lag-report", lagMs: this.lagMs(now), behind: this.#behind(now), otherWriters });
   }
 
   /** An upper bound on this replica's lag. Undefined while unknown. */

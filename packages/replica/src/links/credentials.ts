@@ -82,6 +82,14 @@ export function proofStatement(sender: Hello, receiver: Hello): Uint8Array {
   return encoding.toUint8Array(encoder);
 }
 
+/** Every release ends this refusal with these words, and has no other way to tell it from that of an unknown key. */
+const NOT_A_WRITER = "is admitted as a follower, not as a writer";
+
+/** Whether another peer has refused this one only because it claims to be a writer. */
+export function isRoleRefusal(code: string, detail: string): boolean {
+  return code === "YARROW_CREDENTIAL_REFUSED" && detail.endsWith(NOT_A_WRITER);
+}
+
 /** Checks the key and role that a hello claims. Returns undefined if they are admitted, subject to proof of the key. */
 export function judgeCredential({ roleOf, whyNot }: Asking, { publicKey, peerId, role }: Hello): Refusal | undefined {
   const highest = publicKey.length === 0 ? undefined : roleOf(publicKey);
@@ -90,7 +98,7 @@ export function judgeCredential({ roleOf, whyNot }: Asking, { publicKey, peerId,
     return refuse(`peer ${peerId} ${why}`);
   }
   if (role === "writer" && highest === "follower") {
-    return refuse(`peer ${peerId} is admitted as a follower, not as a writer`);
+    return refuse(`peer ${peerId} ${NOT_A_WRITER}`);
   }
   return undefined;
 }

@@ -63,6 +63,8 @@ export interface LinksOptions {
   readonly drained: (link: Link, now: number) => void;
   /** Called when the periodic messages of a metered link are due, to leave with its ping. */
   readonly exchange: (link: Link) => void;
+  /** Called when a peer that is admitted here admits this writer only as a follower. */
+  readonly roleRefused: (peerId: PeerId, now: number) => void;
   /** Called when a ping has been answered. */
   readonly timed: (link: Link) => void;
 }

@@ -14,7 +14,7 @@ import type { Fact } from "../effect.ts";
 import type { LinkId, LinkOpened } from "../event.ts";
 import type { Loss, MayDial, Target, Trouble } from "../membership/directory.ts";
 import { isVacated } from "../membership/directory.ts";
-import { asks, judgeCarrier, judgeCredential, notProved } from "./credentials.ts";
+import { asks, isRoleRefusal, judgeCarrier, judgeCredential, notProved } from "./credentials.ts";
 import { Handshaker } from "./handshaker.ts";
 import { Link } from "./link.ts";
 import type { LinksOptions } from "./links-options.ts";
@@ -193,9 +193,9 @@ export class Links {
     if (!paused) this.#options.hurry(now);
   }
 
-  /** Ends every link after a role change. The peer that had dialled redials immediately. */
-  renew(role: Role, now: number): void {
-    for (const link of this.all()) {
+  /** Ends links after a role change. The peer that had dialled redials immediately. */
+  renew(role: Role, now: number, links: readonly Link[] = this.all()): void {
+    for (const link of links) {
       if (link.own.role !== role) this.refuse(link, "YARROW_ROLE_CHANGED", `this peer is a ${role} now`, now);
     }
   }
@@ -390,7 +390,10 @@ export class Links {
   }
 
   #takeRefusal(link: Link, code: string, detail: string, now: number): void {
-    const { emit } = this.#options;
+    const { emit, roleRefused } = this.#options;
+    const { state } = link;
+    if ((state.kind === "open" || state.kind === "asking") && isRoleRefusal(code, detail))
+      roleRefused(state.hello.peerId, now);
     if (INTERRUPTIONS.has(code)) this.#interrupt(link, now);
     // The other peer was only probing this address and never sent a hello, so there is nothing to report.
     if (!link.weDialled && link.state.kind === "handshaker" && isMet(REFUSED_HERE[code]))

@@ -2,8 +2,8 @@
  * The dispatcher for messages from other peers. Messages that change documents are staged immediately. Those that read
  * documents are handled after the batch is committed.
  */
-import type { DocumentDifference, Message, Stream } from "@yarrow/protocol";
-import { assert, BATCH_DOCUMENTS_MAX, EXPRESS_ROUND } from "@yarrow/protocol";
+import type { Custody, DocumentDifference, Documents, Message, Nodes, Stream } from "@yarrow/protocol";
+import { assert, BATCH_DOCUMENTS_MAX, DEMOTION_ROUND_MIN, EXPRESS_ROUND } from "@yarrow/protocol";
 import { isAnnouncement } from "../anti-entropy/difference.ts";
 import type { Gossip } from "../gossip/gossip.ts";
 import type { Link } from "../links/link.ts";
@@ -57,6 +57,8 @@ export class Inbox {
 
   take(link: Link, message: Message, now: number): void {
     const { membership, replication, reconciler, tree, links, interest, filling, resumption } = this.#parts;
+    const reply = demotionReply(message);
+    if (reply !== undefined) return this.#later((then) => this.#parts.demotion.take(link, reply, then));
     if (isChange(message) && !link.feedsUs) {
       const detail = `this ${link.own.role} does not accept ${message.type} from a ${link.hello?.role ?? "peer"} that it does not follow`;
       return links.refuse(link, "YARROW_NOT_A_WRITER", detail, now);
@@ -227,6 +229,13 @@ export class Inbox {
         return assert(false, `message ${message.type} is handled by the links`);
     }
   }
+}
+
+/** These are only read and never applied, so a follower may send them too. */
+function demotionReply(message: Message): Custody | Documents | Nodes | undefined {
+  if (message.type !== "custody" && message.type !== "nodes" && message.type !== "documents") return undefined;
+  const isReply = message.type !== "documents" || message.reply;
+  return isReply && message.round >= DEMOTION_ROUND_MIN ? message : undefined;
 }
 
 /** Whether the reply may be large. */

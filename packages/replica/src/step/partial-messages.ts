@@ -4,7 +4,7 @@
  * nothing. If the link ends first, the one incomplete update is kept for the next link.
  */
 import type { PartialUpdate } from "@yarrow/protocol";
-import { decodePartial } from "@yarrow/protocol";
+import { beginsDemotionReply, decodePartial } from "@yarrow/protocol";
 import type { Reconciler } from "../anti-entropy/reconciler.ts";
 import type { Resumption } from "../anti-entropy/resumption.ts";
 import type { Link } from "../links/link.ts";
@@ -37,7 +37,7 @@ export class PartialMessages {
   arriving(link: Link, now: number): void {
     const progress = this.#progressOf(link, now);
     if (now < progress.dueAt || !link.feedsUs) return;
-    const updates = decodePartial(link.incoming.beginning);
+    const updates = updatesIn(link);
     // A broadcast is applied whole if possible, because a difference does not name its authors.
     const isBroadcast = updates[0]?.source === "broadcast";
     progress.dueAt = isBroadcast ? Number.POSITIVE_INFINITY : now + PARTIAL_INTERVAL_MS;
@@ -48,7 +48,7 @@ export class PartialMessages {
     const { resumption } = this.#parts;
     resumption.retain(link, now);
     if (!link.feedsUs || link.incoming.unfinished === undefined) return;
-    const updates = decodePartial(link.incoming.beginning);
+    const updates = updatesIn(link);
     this.#apply(link, updates, now);
     const last = updates.at(-1);
     if (last !== undefined && !isWhole(last)) resumption.keep(link, last, now);
@@ -79,6 +79,10 @@ export class PartialMessages {
     this.#progress.set(link, progress);
     return progress;
   }
+}
+
+function updatesIn({ incoming: { beginning } }: Link): PartialUpdate[] {
+  return beginsDemotionReply(beginning) ? [] : decodePartial(beginning);
 }
 
 function isWhole({ source, bytes, total }: PartialUpdate): boolean {

@@ -193,16 +193,17 @@ describe("a change of role", () => {
     expect(textOf(follower, "n", cluster.now)).toBe("x lost on the way");
   });
 
-  it("[ROL9] waits at most 2 s for those edits", () => {
+  it("[ROL9] gives up after 10 s in which those edits make no progress", () => {
     const { cluster, writer, author } = pair();
-    cluster.loses = ({ from }) => from === writer;
+    cluster.alters = (message) => (/^(broadcast|nodes|documents)/.test(message.type) ? [] : message);
     author.take().type(" unheard");
     cluster.run(1);
     setRole(cluster, writer, "follower");
-    cluster.run(1_900);
-    expect(writer.of("close-link")).toEqual([]);
-    cluster.run(200);
-    expect(writer.of("close-link")).toMatchObject([{ code: "YARROW_ROLE_CHANGED" }]);
+    const renewals = () => writer.of("close-link").filter(({ code }) => code === "YARROW_ROLE_CHANGED");
+    cluster.run(9_900);
+    expect(renewals()).toEqual([]);
+    cluster.run(1_200);
+    expect(renewals()).toHaveLength(1);
   });
 });
 

@@ -1,0 +1,93 @@
+/**
+ * The outcome of a demotion, for the status and the log. The engine (`replica/src/demotion/`) compares documents, but
+ * edits of a document that another writer has renamed or deleted may exist only in this peer's history. A follower cannot
+ * rescue them, so no peer counts as confirmed unless a writer does.
+ */
+import type { Fact, Replica } from "@yarrow/replica";
+import type { DemotionStatus } from "./api/status.ts";
+import { sleep } from "./base/background.ts";
+import { overallState } from "./base/demotion-state.ts";
+import type { LogLine } from "./base/log.ts";
+import { performance } from "./base/performance.ts";
+import type { NameQueue } from "./engine/name-queue.ts";
+import type { PeerNames } from "./members/peer-names.ts";
+
+type Verdict = Pick<DemotionStatus["peers"][number], "state" | "detail">;
+
+const POLL_MS = 100;
+const CHECKING: Verdict = { state: "sending", detail: "may lack edits of renamed or deleted documents" };
+
+export interface PeerDemotionParts {
+  readonly replica: Replica;
+  readonly queue: NameQueue;
+  readonly peerNames: PeerNames;
+  readonly options: { readonly log: (line: LogLine) => void };
+}
+
+export class PeerDemotion {
+  readonly #parts: PeerDemotionParts;
+  /** What the check of the history has made of each confirmation by the engine. */
+  readonly #verdicts = new WeakMap<object, Verdict>();
+  #isClosed = false;
+
+  constructor(parts: PeerDemotionParts) {
+    this.#parts = parts;
+  }
+
+  get status(): DemotionStatus | undefined {
+    const { replica, peerNames } = this.#parts;
+    const { demotion } = replica;
+    if (demotion === undefined) return undefined;
+    const peers = demotion.peers.map((peer) => ({
+      ...peer,
+      name: peerNames.of(peer.peerId),
+      ...(peer.state === "confirmed" && (this.#verdicts.get(peer) ?? CHECKING)),
+    }));
+    return { state: overallState([demotion, ...peers]), peers };
+  }
+
+  observe(fact: Fact): void {
+    if (fact.kind === "demotion-advanced") void this.#check();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+  }
+
+  async #check(): Promise<void> {
+    const peers = this.#parts.replica.demotion?.peers ?? [];
+    const fresh = peers.filter((peer) => peer.state === "confirmed" && !this.#verdicts.has(peer));
+    if (fresh.length > 0) {
+      for (const peer of fresh) this.#verdicts.set(peer, CHECKING);
+      const verdict = await this.#awaitRescues();
+      for (const peer of fresh) this.#verdicts.set(peer, verdict);
+    }
+    this.#logOutcome();
+  }
+
+  /** A writer that has the same edits rescues them, and its records take a moment to arrive. */
+  async #awaitRescues(): Promise<Verdict> {
+    const { queue, replica } = this.#parts;
+    const deadline = performance.now() + replica.config.roleDrainMs;
+    for (;;) {
+      await queue.finish("lineage");
+      if (this.#isClosed) return { state: "unconfirmed", detail: CHECKING.detail };
+      const { unsaved } = queue;
+      if (unsaved === undefined) return { state: "confirmed", detail: undefined };
+      if (performance.now() >= deadline)
+        return { state: "unconfirmed", detail: `lacks some edits, because ${unsaved}` };
+      await sleep(POLL_MS);
+    }
+  }
+
+  #logOutcome(): void {
+    const { status } = this;
+    if (status === undefined || status.state === "sending" || this.#isClosed) return;
+    const { peerNames } = this.#parts;
+    const { log } = this.#parts.options;
+    const peers = status.peers.map(({ peerId, detail }) => `${peerNames.label(peerId)} ${detail ?? "has confirmed"}`);
+    const fields = { peers: peers.join("; ") || "none linked" };
+    if (status.state === "confirmed") log({ level: "info", message: "the demotion is confirmed", fields });
+    else log({ level: "warn", message: "the demotion is not confirmed; keep this peer's data folder", fields });
+  }
+}

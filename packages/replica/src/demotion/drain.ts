@@ -1,0 +1,220 @@
+/**
+ * Brings a demoted peer's data to one linked peer: finds the differing documents, sends them, and asks for a confirmation.
+ *
+ * Invariants
+ * 1. One request is outstanding at a time, and only the answer with its number counts.
+ * 2. Each document is noted once, so later changes add no work.
+ * 3. Only an answer shows progress. Bytes in transit extend the wait for a few answers after that, because a peer with a
+ *    full disk accepts the same bytes again and again.
+ * 4. A peer of an earlier release that cannot confirm still gets the data. It fetches the documents with its own rounds,
+ *    and the descent is repeated until none differs.
+ */
+import type { Custody, Documents, Nodes, PendingUpdate } from "@yarrow/protocol";
+import { EPHEMERAL_SINCE_VERSION, FEATURE_DEMOTION } from "@yarrow/protocol";
+import { readPending, REFUSALS } from "../departure/attempt.ts";
+import type { AttemptParts } from "../departure/attempt.ts";
+import { describeNames } from "../departure/describe-names.ts";
+import { OwnDifferences } from "../departure/own-differences.ts";
+import { Transfer } from "../departure/transfer.ts";
+import type { Link } from "../links/link.ts";
+import { Request } from "./request.ts";
+import type { Question } from "./request.ts";
+
+/** The pause before the next request, by the number of answers since the last progress. The last one repeats. */
+const PAUSES_MS = [0, 0, 100, 400, 1_000] as const;
+/** Answers without progress after which transit no longer extends the wait (invariant 3). */
+const FRUITLESS_MAX = 5;
+/** Differing documents that are looked at in one step. Higher: clients wait longer. */
+const KEYS_PER_STEP_MAX = 4_096;
+
+const ANSWER_TYPES = { "custody-ask": "custody", "documents-ask": "documents", "nodes-ask": "nodes" } as const;
+
+export type DemotionState = "sending" | "confirmed" | "unconfirmed";
+
+/** `detail` is the rest of a sentence about the other peer. */
+export interface DrainStatus {
+  readonly state: DemotionState;
+  readonly detail: string | undefined;
+}
+
+type Phase =
+  | { readonly kind: "pausing"; readonly until: number }
+  | { readonly kind: "asking"; readonly request: Request }
+  /** A worker thread is encoding the documents to send. */
+  | { readonly kind: "encoding" }
+  | { readonly kind: "ended"; readonly outcome: DrainStatus };
+
+export class Drain {
+  readonly link: Link;
+  readonly #parts: AttemptParts;
+  readonly #nextRound: () => number;
+  readonly #transfer: Transfer;
+  readonly #canConfirm: boolean;
+  /** The pending updates from the start that the other peer has not taken yet, in batches. */
+  #pending: PendingUpdate[][];
+  #differences: OwnDifferences;
+  #phase: Phase;
+  /** Why this drain cannot end in a confirmation. */
+  #flaw: string | undefined;
+  #refusal: string | undefined;
+  #activeAt: number;
+  #fruitless = 0;
+  /** Invariant 4: the differing documents of the current descent, and the fewest of any complete one. */
+  #differing = 0;
+  #fewestDiffering = Number.POSITIVE_INFINITY;
+
+  constructor(parts: AttemptParts, link: Link, nextRound: () => number, now: number) {
+    this.link = link;
+    this.#parts = parts;
+    this.#nextRound = nextRound;
+    this.#transfer = new Transfer(parts);
+    this.#differences = new OwnDifferences(parts.tree);
+    this.#phase = { kind: "pausing", until: now };
+    this.#activeAt = now;
+    const { role, protocolMax } = link.hello!;
+    const knowsCustody = protocolMax >= EPHEMERAL_SINCE_VERSION;
+    this.#canConfirm = link.offers(FEATURE_DEMOTION) || (knowsCustody && role === "writer");
+    this.#pending = readPending(parts.store);
+    if (this.#pending.length > 0 && !(knowsCustody && link.takesOurs)) {
+      const names = new Set(this.#pending.flat().map(({ name }) => name));
+      this.#flaw = `cannot confirm the pending updates of ${describeNames([...names])}`;
+      this.#pending = [];
+    }
+  }
+
+  get hasEnded(): boolean {
+    return this.#phase.kind === "ended";
+  }
+
+  get status(): DrainStatus {
+    return this.#phase.kind === "ended" ? this.#phase.outcome : { state: "sending", detail: this.#obstacle };
+  }
+
+  /** Call when nothing is staged. */
+  take(message: Custody | Documents | Nodes, now: number): void {
+    if (this.#phase.kind !== "asking") return;
+    const { round, type } = this.#phase.request.question;
+    if (message.round !== round || message.type !== ANSWER_TYPES[type]) return;
+    this.#noteActivity(now);
+    switch (message.type) {
+      case "nodes":
+        this.#differences.take(message);
+        return this.#advance(now);
+      case "documents":
+        this.#noteAnswer(this.#transfer.take(message, now) > 0, now);
+        this.#phase = { kind: "encoding" };
+        return this.#transfer.send(this.link, message, now, () => this.#pause(now));
+      case "custody":
+        return this.#takeCustody(message.answer, now);
+    }
+  }
+
+  /** Call when nothing is staged. */
+  wake(now: number): void {
+    if (this.hasEnded) return;
+    if (this.link.state.kind !== "open") return this.#end("lost its link before it confirmed");
+    if (this.#phase.kind === "pausing" && now >= this.#phase.until) this.#advance(now);
+    if (this.#phase.kind !== "asking") return;
+    const { request } = this.#phase;
+    request.wake(now);
+    this.#noteActivity(request.movedAt);
+    if (now - this.#activeAt < this.link.line.silentMs(this.#parts.config.roleDrainMs)) return;
+    this.#end(`${this.#obstacle}, and ${this.link.takesOurs ? "makes no progress" : "takes nothing from a follower"}`);
+  }
+
+  nextDeadline(): number {
+    if (this.#phase.kind === "pausing") return this.#phase.until;
+    return this.#phase.kind === "asking" ? this.#phase.request.checkAt : Number.POSITIVE_INFINITY;
+  }
+
+  get #obstacle(): string {
+    const names = this.#transfer.summaries.map(({ name }) => name);
+    if (names.length > 0) return `has not confirmed ${describeNames(names)}`;
+    return this.#refusal ?? "has not answered yet";
+  }
+
+  #advance(now: number): void {
+    const { config, credentials } = this.#parts;
+    if (!this.#gather(now)) {
+      this.#phase = { kind: "pausing", until: now };
+      return;
+    }
+    const round = this.#nextRound();
+    const { summaries } = this.#transfer;
+    if (summaries.length > 0) return this.#ask({ type: "documents-ask", round, summaries, keys: [] }, now);
+    const question = this.#differences.question(config.nodesPerAskMax);
+    if (question !== undefined) return this.#ask({ type: "nodes-ask", round, ...question }, now);
+    if (this.#differing > 0) return this.#descendAgain(now);
+    if (!this.#canConfirm && this.#pending.length === 0) {
+      const { release = "0.1.0" } = this.link.announced!;
+      return this.#end(
+        `has the documents, but runs Yarrow ${release}, which cannot confirm a demotion until it is upgraded`,
+      );
+    }
+    const statements = credentials?.statements?.digest() ?? new Uint8Array();
+    this.#ask({ type: "custody-ask", round, statements, pending: this.#pending[0] ?? [] }, now);
+  }
+
+  /** Returns false if it must continue in the next step. */
+  #gather(now: number): boolean {
+    for (let count = 0; count < KEYS_PER_STEP_MAX; count++) {
+      const key = this.#transfer.isFull ? undefined : this.#differences.next();
+      if (key === undefined) return true;
+      if (!this.#canConfirm) {
+        this.#differing++;
+        continue;
+      }
+      const name = this.#parts.store.readDocumentByKey(key)?.name;
+      if (name === undefined) this.#flaw = "may lack a document whose record is damaged here";
+      else if (!this.#transfer.add(name, now)) this.#flaw = `differs in ${describeNames([name])}, which is quarantined`;
+    }
+    return false;
+  }
+
+  #descendAgain(now: number): void {
+    this.#noteAnswer(this.#differing < this.#fewestDiffering, now);
+    this.#refusal = `differs in ${this.#differing} of the documents`;
+    this.#fewestDiffering = Math.min(this.#fewestDiffering, this.#differing);
+    this.#differing = 0;
+    this.#differences = new OwnDifferences(this.#parts.tree);
+    this.#pause(now);
+  }
+
+  #takeCustody(answer: Custody["answer"], now: number): void {
+    // A follower of an earlier release keeps the pending updates, but always declines.
+    if (answer !== "taken" && this.#canConfirm) {
+      this.#refusal = answer === "leaving" ? "is shutting down or being demoted" : REFUSALS[answer];
+      this.#noteAnswer(false, now);
+      return this.#pause(now);
+    }
+    this.#noteAnswer(true, now);
+    this.#pending.shift();
+    if (this.#pending.length === 0 && this.#canConfirm) this.#end(this.#flaw);
+    else this.#advance(now);
+  }
+
+  #ask(question: Question, now: number): void {
+    this.#phase = { kind: "asking", request: new Request(this.link, question, now) };
+  }
+
+  #pause(now: number): void {
+    if (!this.hasEnded)
+      this.#phase = { kind: "pausing", until: now + (PAUSES_MS[this.#fruitless] ?? PAUSES_MS.at(-1)!) };
+  }
+
+  #noteAnswer(isProgress: boolean, now: number): void {
+    this.#fruitless = isProgress ? 0 : this.#fruitless + 1;
+    this.#noteActivity(now);
+  }
+
+  #noteActivity(at: number): void {
+    if (this.#fruitless < FRUITLESS_MAX) this.#activeAt = Math.max(this.#activeAt, at);
+  }
+
+  #end(failure: string | undefined): void {
+    this.#phase = {
+      kind: "ended",
+      outcome: { state: failure === undefined ? "confirmed" : "unconfirmed", detail: failure },
+    };
+  }
+}
