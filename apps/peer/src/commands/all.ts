@@ -209,7 +209,7 @@ export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, Ent
     demote: {
       summary: "Make a peer a read-only follower",
       others: "follower secondary replica readonly",
-      load: async () => (await import("./role.ts")).defineDemote,
+      load: async () => (await import("./demote.ts")).defineDemote,
     },
     key: {
       summary: "Print this peer's public key",

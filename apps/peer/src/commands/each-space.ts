@@ -27,7 +27,7 @@ interface Output {
 type Merge = (parts: readonly Part<object>[]) => object;
 
 /** How many replicas of a running peer are worked on at once. */
-const AT_ONCE = 16;
+export const AT_ONCE = 16;
 
 /** `check` may refuse to run the command for the whole of a peer that has spaces. */
 export async function reportOnPeer(

@@ -1,12 +1,13 @@
 /**
- * `yarrow promote` and `yarrow demote`: manual failover. They change a running peer's role without a restart and
- * without closing sessions.
+ * `yarrow promote`, and the role change that `yarrow demote` shares with it. A running peer changes its role without a
+ * restart and without closing sessions.
  */
 import type { Command } from "commander";
 import { listNames, YarrowError } from "@yarrow/core/command";
 import { replicasOf, replicaStatus } from "../control.ts";
 import type { ControlClient, StatusReport } from "../control.ts";
 import type { ExitCode } from "../exit-code.ts";
+import { note } from "../terminal/note.ts";
 import { ink, printable } from "../terminal/paint.ts";
 import { count } from "../terminal/quantity.ts";
 import { reportOnPeer } from "./each-space.ts";
@@ -22,6 +23,11 @@ interface RoleOptions extends ControlOptions {
   readonly ownerKey?: string;
 }
 
+export const SWITCHOVER_EXAMPLE = [
+  "yarrow demote --require-confirmed --data ./a && yarrow promote --data ./b",
+  "planned switchover to ./b, which is linked with ./a",
+] as const;
+
 export function definePromote(command: Command, end: (code: ExitCode) => void): void {
   command
     .description(
@@ -33,48 +39,51 @@ export function definePromote(command: Command, end: (code: ExitCode) => void): 
       "sign with this cluster owner key; needed if the peer was invited as a follower (default: the key that `yarrow invite` created)",
       pathArgument,
     )
-    .action(async (options: RoleOptions) => end(await changeRole("writer", options)));
+    .action(async (options: RoleOptions) => end(await promote(options)));
   peerOptions(command);
   addHelp(
     command,
     "Any other writer stays a writer, even one that is offline now. Both accept writes, and the writes are merged. Demote the other peer if you want a single writer. With --json: {peerId, role, before, writers}.",
-    examples(
-      ["yarrow demote --data ./a && yarrow promote --data ./b", "planned switchover to ./b"],
-      ["yarrow promote --data ./b", "failover; unsent edits of ./a are merged when it returns"],
-    ),
+    examples(SWITCHOVER_EXAMPLE, [
+      "yarrow promote --data ./b",
+      "failover; unsent edits of ./a are merged when it returns",
+    ]),
   );
 }
 
-export function defineDemote(command: Command, end: (code: ExitCode) => void): void {
-  command
-    .description(
-      "Make a running peer a read-only follower. It rejects writes immediately and keeps serving readers, who stay connected. " +
-        "Linked peers get up to two seconds to fetch its last writes. The role is saved in the data folder.",
-    )
-    .action(async (options: ControlOptions) => end(await changeRole("follower", options)));
-  peerOptions(command);
-  addHelp(command, "With --json: {peerId, role, before, writers}.", examples("yarrow demote --data ./a"));
+export async function changeRole(peer: ControlClient, space: string | undefined, role: Role): Promise<Report> {
+  const before = await replicaStatus(peer, space);
+  await peer.setRole(role);
+  const { peerId, writers } = await replicaStatus(peer, space);
+  const verb = before.role === role ? "was already" : "is now";
+  const does = role === "writer" ? "accepts writes" : "rejects writes";
+  const done = `peer ${peerId} ${verb} a ${role}: it ${does}, and keeps this role after a restart`;
+  const others = before.writers.filter((writer) => writer.peerId !== peerId);
+  const remark = noteOn(role, others);
+  return {
+    json: { peerId, role, before: before.role, writers },
+    text: remark === undefined ? done : `${done}\n${remark}`,
+  };
 }
 
-async function changeRole(role: Role, options: RoleOptions): Promise<ExitCode> {
+function promote(options: RoleOptions): Promise<ExitCode> {
   const run = async (peer: ControlClient, space: string | undefined): Promise<Report> => {
-    const before = await replicaStatus(peer, space);
-    if (role === "writer") await letWrite(peer, before, options.ownerKey);
-    await peer.setRole(role);
-    const { peerId, writers } = await replicaStatus(peer, space);
-    const verb = before.role === role ? "was already" : "is now";
-    const does = role === "writer" ? "accepts writes" : "rejects writes";
-    const done = `peer ${peerId} ${verb} a ${role}: it ${does}, and keeps this role after a restart`;
-    const note = noteOn(
-      role,
-      before.writers.filter((writer) => writer.peerId !== peerId),
-    );
-    return {
-      json: { peerId, role, before: before.role, writers },
-      text: note === undefined ? done : `${done}\n${note}`,
-    };
+    const status = await replicaStatus(peer, space);
+    await letWrite(peer, status, options.ownerKey);
+    const report = await changeRole(peer, space, "writer");
+    warnOfTrustList(status);
+    return report;
   };
-  return reportOnPeer(options, run, role === "writer" ? { check: assertNoFollowerByEntry } : {});
+  return reportOnPeer(options, run, { check: assertNoFollowerByEntry });
+}
+
+/** It is only a warning, because the other peers' lists decide, and a script may change them next. */
+function warnOfTrustList({ members: { trust }, publicKey }: StatusReport): void {
+  if (trust?.role !== "follower") return;
+  note(
+    `warning: ${printable(trust.file)} lists this peer as a follower, so peers with that list refuse it and get none of its writes`,
+    `Change its line to "writer ${publicKey}" in the list of every peer. They need no restart.`,
+  );
 }
 
 /** A failover must not turn a site's read-only copy of a space into a writer. */

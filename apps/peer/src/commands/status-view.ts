@@ -65,6 +65,7 @@ function formatReplica(status: StatusReport): string {
     ...formatName(status.name),
     ["address", status.url ?? "not listening"],
     ...(status.role === "follower" ? ([["writers", formatWriters(status)]] as const) : []),
+    ...formatDemotion(status),
     ...formatLag(status),
     ["cluster", status.clusterId ?? "not decided yet: it will join the cluster of the first peer it reaches"],
     ...formatMembers(status),
@@ -88,6 +89,13 @@ function formatReplica(status: StatusReport): string {
   const missing = status.problems.map(formatProblem);
   const ahead = status.links.filter(({ theyHoldMore }) => theyHoldMore > 0).map(formatAhead);
   return `${facts}${alarms.join("")}${missing.join("")}${ahead.join("")}\n\n${formatLinks(status)}${formatMerged(status)}`;
+}
+
+/** Earlier releases report no demotion. */
+function formatDemotion({ demotion }: StatusReport): (readonly [string, string])[] {
+  if (!demotion) return [];
+  const peers = demotion.peers.map((peer) => `${formatPeer(peer)} ${printable(peer.detail ?? "has confirmed")}`);
+  return [["demotion", `${demotion.state}: ${peers.join("; ") || "no peer was linked"}`]];
 }
 
 /** Earlier releases report no name. */
