@@ -1,8 +1,8 @@
 /**
  * The `npm run simulate` command. It simulates cluster-hours from consecutive seeds, backup and restore cycles
  * (`--backups`), long partitions (`--partitions`), poor lines (`--lines`), chains of followers (`--chains`), fleets
- * (`--fleets`), an office with its sites (`--star`), or bugs planted in the production code that the
- * checkers must find (`--planted`).
+ * (`--fleets`), switchovers (`--switchovers`), an office with its sites (`--star`), or bugs planted in the production
+ * code that the checkers must find (`--planted`).
  */
 import { execFileSync } from "node:child_process";
 import { addCounters, createCounters, shortfallsOfRun } from "./counters.ts";
@@ -19,6 +19,7 @@ import { simulateHour } from "./simulate-hour.ts";
 import type { LineOptions } from "./simulate-line.ts";
 import { simulateLine, simulateStar } from "./simulate-line.ts";
 import { simulatePartition } from "./simulate-partition.ts";
+import { simulateSwitchovers } from "./simulate-switchover.ts";
 
 process.exitCode = await main();
 
@@ -34,6 +35,7 @@ async function main(): Promise<number> {
   if (options.lines) return runSeeds(options, "poor lines", "--lines 1", simulateLine);
   if (options.chains) return runSeeds(options, "chains", "--chains 1", simulateChain);
   if (options.fleets) return runSeeds(options, "fleets", "--fleets 1", simulateFleet);
+  if (options.switchovers) return runSeeds(options, "runs of switchovers", "--switchovers 1", simulateSwitchovers);
   if (star !== undefined)
     return runSeeds(options, "stars", `--star ${star}`, (run) => simulateStar({ ...run, sites: star }));
   if (trace) return runTraced(options);

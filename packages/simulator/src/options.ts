@@ -15,6 +15,7 @@ export const USAGE = `Simulates hours of a cluster under faults, and checks its 
   npm run simulate -- --lines 50              catch up over slow lines that keep dropping, with seeds 1 to 50
   npm run simulate -- --chains 50             check the lag and the viewers of chained followers, with seeds 1 to 50
   npm run simulate -- --fleets 50             replace fleets of ephemeral peers, with seeds 1 to 50
+  npm run simulate -- --switchovers 50        demote writers and destroy their disks, with seeds 1 to 50
   npm run simulate -- --star 1000             link 1,000 sites with one office
   npm run simulate -- --features --hours 2    test renames, versions and authors on real peers for two hours
 
@@ -26,6 +27,7 @@ export const USAGE = `Simulates hours of a cluster under faults, and checks its 
   --lines N   simulate N poor lines instead of hours
   --chains N  simulate N chains of followers instead of hours
   --fleets N  simulate N fleets instead of hours
+  --switchovers N  simulate N runs of switchovers instead of hours
   --star N    simulate an office with N sites instead of hours
   --severe    use severe faults in every hour (default: every third hour)
   --planted   plant each known bug and run seeds until it is detected; --only A,B selects bugs
@@ -47,6 +49,8 @@ export interface Options {
   readonly chains: boolean;
   /** Whether the runs are fleets of ephemeral peers. */
   readonly fleets: boolean;
+  /** Whether the runs are switchovers. */
+  readonly switchovers: boolean;
   /** The number of sites, if the run is an office with its sites. */
   readonly star: number | undefined;
   /** Undefined unless `--severe` was given. */
@@ -71,6 +75,7 @@ export function readOptions(): Options | undefined {
         lines: { type: "string" },
         chains: { type: "string" },
         fleets: { type: "string" },
+        switchovers: { type: "string" },
         star: { type: "string" },
         severe: { type: "boolean", default: false },
         planted: { type: "boolean", default: false },
@@ -81,7 +86,9 @@ export function readOptions(): Options | undefined {
     });
     const { planted, only, trace } = values;
     const severe = values.severe || undefined;
-    const hours = Number(values.partitions ?? values.lines ?? values.chains ?? values.fleets ?? values.hours);
+    const hours = Number(
+      values.partitions ?? values.lines ?? values.chains ?? values.fleets ?? values.switchovers ?? values.hours,
+    );
     const seed = Number(values.seed);
     const workers = Number(values.workers);
     const peers = values.peers === undefined ? undefined : Number(values.peers);
@@ -103,6 +110,7 @@ export function readOptions(): Options | undefined {
       lines: values.lines !== undefined,
       chains: values.chains !== undefined,
       fleets: values.fleets !== undefined,
+      switchovers: values.switchovers !== undefined,
       star,
     };
     if (total === undefined) return { ...common, hours, backups: undefined };

@@ -14,6 +14,6 @@ export interface PlantedBug {
   readonly minutes?: number;
   /** Use severe faults in every run. */
   readonly severe?: true;
-  /** Simulate fleets instead of hours. */
-  readonly fleets?: true;
+  /** What to simulate instead of hours. */
+  readonly scenario?: "fleets" | "switchovers";
 }

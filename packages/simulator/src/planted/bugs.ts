@@ -22,13 +22,22 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     checkers: ["fingerprints", "timeliness", "convergence", "origins"],
   },
   {
+    name: "demotion-skips-documents",
+    breaks: "a demoted writer asks for the confirmation although documents differ",
+    file: "replica/src/demotion/drain.ts",
+    from: "if (summaries.length > 0) return",
+    to: "if (false) return",
+    checkers: ["switchover"],
+    scenario: "switchovers",
+  },
+  {
     name: "leaving-peer-confirms",
     breaks: "two instances that stop together take each other for the copy that stays",
     file: "replica/src/departure/custodian.ts",
     from: 'if (departure.isLeaving) return "leaving";',
     to: "",
     checkers: ["hand-over"],
-    fleets: true,
+    scenario: "fleets",
   },
   {
     name: "hand-over-trusts-any-reply",
@@ -37,7 +46,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     from: "noted === undefined || !this.#isHeld(noted, difference, now)",
     to: "noted === undefined",
     checkers: ["hand-over"],
-    fleets: true,
+    scenario: "fleets",
   },
   {
     name: "kept-folder-is-ready",
@@ -46,7 +55,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     from: 'this.#wasFilled ? "kept" : "new"',
     to: 'this.#wasFilled ? "over" : "new"',
     checkers: ["fillings"],
-    fleets: true,
+    scenario: "fleets",
   },
   {
     name: "shared-name-starts-a-cluster",
@@ -55,7 +64,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     from: "this.#parts.configured.listEachOther",
     to: "true",
     checkers: ["fillings"],
-    fleets: true,
+    scenario: "fleets",
   },
   {
     name: "pending-is-forgotten",

@@ -28,6 +28,7 @@ async function run({ bug, seed, seeds }: PlantedRequest): Promise<PlantedResult>
   // Import only after planting, so that the bug is included.
   const { simulateHour } = await import("../simulate-hour.ts");
   const { simulateFleet } = await import("../simulate-fleet.ts");
+  const { simulateSwitchovers } = await import("../simulate-switchover.ts");
   const { Violation } = await import("../witness.ts");
   if (!wasPlanted()) throw new Error(`${bug.name} cannot be planted: nothing loads ${bug.file}`);
   const lengthMs = (bug.minutes ?? MINUTES) * MINUTE_MS;
@@ -35,9 +36,10 @@ async function run({ bug, seed, seeds }: PlantedRequest): Promise<PlantedResult>
   for (let current = seed; current < seed + seeds; current++) {
     let reachedMs = 0;
     try {
-      if (bug.fleets) simulateFleet({ seed: current });
+      if (bug.scenario === "fleets") simulateFleet({ seed: current });
+      else if (bug.scenario === "switchovers") simulateSwitchovers({ seed: current });
       else simulateHour({ seed: current, lengthMs, severe: bug.severe, reached: (ms) => (reachedMs = ms) });
-      simulatedMs += bug.fleets ? 0 : lengthMs;
+      simulatedMs += bug.scenario ? 0 : lengthMs;
     } catch (error) {
       simulatedMs += reachedMs;
       const found = error instanceof Violation;
