@@ -29,12 +29,17 @@ it("[ROL20] a follower that confirms has the pending updates, which anti-entropy
 });
 
 it("[ROL20] edits of a document that another writer has renamed keep it unconfirmed until they are rescued", async () => {
-  const old = await startPeer({ config: { roleDrainMs: 1_000 } });
+  const old = await startPeer({ limits: { roleDrainMs: 1_000 } });
   const next = await startPeer({ peers: [old.url] });
-  await old.write("draft", "tea", TEXT);
+  // One client makes both edits, so the two peers' fences are equal.
+  const handle = await old.open("draft");
+  handle.doc.getText("body").insert(0, "tea");
+  await handle.saved();
   await settle(old, next);
   await old.pauseLinks(true);
-  await old.write("draft", "tea and milk", TEXT);
+  handle.doc.getText("body").insert(3, " and milk");
+  await handle.saved();
+  await handle.close();
   await next.rename("draft", "final");
   await demote(old);
   await old.pauseLinks(false);
@@ -53,7 +58,7 @@ it("[ROL22] a writer on a new volume has a problem until it has its follower's d
   const earlier = await startPeer(options);
   await earlier.write("order", "tea", TEXT);
   await earlier.close();
-  const writer = await startPeer({ cluster: "shop", config: { stuckRoundsAlarm: 2 } });
+  const writer = await startPeer({ cluster: "shop", limits: { stuckRoundsAlarm: 2 } });
   const follower = await startPeer({ ...options, role: "follower", peers: [writer.url] });
   const problems = () => writer.status().problems.filter(({ part }) => part === "replication");
   await expect
