@@ -33,6 +33,7 @@ interface Sighting {
   readonly evidence: RowEvidence;
 }
 
+const UNSETTLED = "a deletion has not settled its row yet; call flush before you insert that name again";
 const LOCAL = { by: "peer", copies: 0 } as const;
 
 export class DeletingCalls {
@@ -48,7 +49,7 @@ export class DeletingCalls {
 
   async end<T>(call: DeletingCall, work: (evidence: RowEvidence) => Promise<T>): Promise<T> {
     const { name, bulk } = call;
-    const { watch, holdEdits, closing } = this.#parts;
+    const { watch, holdEdits, closing, log } = this.#parts;
     checkName(name);
     if (bulk !== undefined && this.#impatient.has(bulk) && watch.isSilent) return work(NO_EVIDENCE);
     const returned = Promise.withResolvers<void>();
@@ -65,6 +66,8 @@ export class DeletingCalls {
       const result = await ending;
       const sighting = await looking;
       if (sighting !== undefined) await this.#settle(call, sighting).catch(() => undefined);
+      if (!closing.aborted && owesDeletion(this.#parts, this.#current(name)))
+        log({ level: "warn", message: UNSETTLED, fields: { name } });
       return result;
     } finally {
       returned.resolve();

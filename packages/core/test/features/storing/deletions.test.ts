@@ -178,8 +178,9 @@ describe("[ROW6] a rename", () => {
 
   test("keeps the old row while the new one is refused", LONG, async () => {
     const { table, peer } = await start();
+    // The rename itself needs the first load of the new name.
+    table.afterLoad = ({ name }) => name === "moved" && table.set("moved", { refusal: "No such page." });
     await peer.rename("page", "moved");
-    table.set("moved", { refusal: "No such page." });
     await until(() => /page: .*the new name is not stored yet/.test(problemsOf(peer)));
     expect([table.text(), table.calls]).toEqual(["Secret", []]);
   });

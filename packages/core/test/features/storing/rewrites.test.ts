@@ -166,6 +166,40 @@ describe("[ROW4] a rewritten row wins", () => {
   });
 });
 
+test.each([true, false])("[ROW12] only versions without an edit give way (with store: %s)", LONG, async (hasStore) => {
+  const { table, peer } = await start(undefined, hasStore ? {} : { store: undefined });
+  const rewrite = async (text) => {
+    table.set("page", plain(text));
+    return (await peer.reset("page")).version;
+  };
+  const save = () => peer.saveVersion("page", { label: "Draft" });
+  const loaded = await rewrite("First");
+  await type(peer, ", typed");
+  await settle(peer);
+  // An equal row saves no version, so the edit still counts.
+  await rewrite("First, typed");
+  const edited = await rewrite("Second");
+  await settle(peer);
+  const unedited = [await rewrite("Third"), await rewrite("Fourth")];
+  const left = async () => {
+    const ids = (await peer.versions("page")).map(({ id }) => id);
+    expect(ids).toHaveLength(VERSIONS_MAX);
+    return [loaded, edited, ...unedited].filter((id) => ids.includes(id));
+  };
+  await Promise.all(Array.from({ length: VERSIONS_MAX - 4 }, save));
+  await expect(peer.saveVersion("page", { label: "Draft", expects: "0".repeat(32) })).rejects.toThrow(/fingerprint/);
+  expect(await left()).toHaveLength(4);
+  // Only with store does the peer remember what it has loaded.
+  if (hasStore) await save();
+  const staying = hasStore ? [edited] : [loaded, edited];
+  expect(await left()).toEqual([...staying, ...unedited]);
+  await rewrite("Fifth");
+  expect(await left()).toEqual([...staying, unedited[1]]);
+  await Promise.all([save(), save()]);
+  await expect(save()).rejects.toMatchObject({ code: "YARROW_VERSION_LIMIT" });
+  expect(await left()).toEqual(staying);
+});
+
 test.each(["bytes", "Markdown"])("[ROW5] an offline copy brings only its own edits after new %s", async (kind) => {
   const { table, peer } = await start({ format: "markdown", content: "# Old title\n\n- Old item" });
   const tab = await syncedTab(peer, "page");

@@ -70,6 +70,22 @@ describe("[ROW1] store", () => {
     expect(table.text()).toBe("Monday Tuesday");
   });
 
+  test("[ROW13] is marked as loaded if the row has everything, also at its first start", async () => {
+    const [data, table] = [temporaryFolder(), new Table()];
+    for (const name of ["bytes", "shortened"]) table.set(name, yjs(withText("Monday")));
+    for (const name of ["text", "edited"]) table.set(name, plain("Monday"));
+    const before = await table.startPeer({ data, store: undefined });
+    for (const name of table.rows.keys()) await before.show(name);
+    await type(before, " Tuesday", "edited");
+    const shortened = await before.open("shortened");
+    shortened.doc.getText("text").delete(0, 3);
+    await shortened.saved();
+    await before.close();
+    await settle(await table.startPeer({ data }));
+    const marks = Object.fromEntries(table.requests.map(({ name, loaded = false }) => [name, loaded]));
+    expect(marks).toEqual({ bytes: true, text: true, shortened: false, edited: false });
+  });
+
   test("is called only while the peer is a writer, and leaves the group name `store` to the application", async () => {
     const table = new Table();
     const writer = await startPeer();
@@ -241,16 +257,20 @@ describe("[ROW3] a row is overwritten", () => {
     expect((await peer.read("page", { format: "markdown", version: id })).content).toBe("Monday\n");
   });
 
-  test("if it is an edited template", async () => {
+  test.each([
+    ["if it is an edited template", false, "Agenda"],
+    ["but not as a template once the document has been stored", true, "Agenda and minutes"],
+  ])("%s", async (_, isStored, text) => {
     const [table, template] = [new Table(), withText("Agenda")];
     for (const name of ["page", "other"]) table.set(name, yjs(template));
+    if (!isStored) table.beforeStore = fail;
     const peer = await table.startPeer();
     for (const name of ["page", "other"]) await peer.show(name);
     const edited = withText(" and minutes", template);
     for (const name of ["page", "other"]) table.set(name, yjs(edited));
     table.beforeStore = ({ name }) => name === "other" && fail();
     await peer.flush("page");
-    expect([table.text(), await textOf(peer)]).toEqual(["Agenda", "Agenda"]);
+    expect([table.text(), await textOf(peer)]).toEqual([text, text]);
   });
 
   test("but not if the application drops the bytes, also after a restart", LONG, async () => {
