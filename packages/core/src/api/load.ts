@@ -57,7 +57,7 @@ export interface StoreUpdate {
   readonly update: Uint8Array;
   /** Up to 100 users who have edited the document since it was last stored, the latest last. It may be incomplete. */
   readonly editors: readonly string[];
-  /** Set if the content comes from the row itself, so no user has edited it. */
+  /** Set if the row already has all of the content, and there are no editors to report. */
   readonly loaded?: true | undefined;
   /** Reads a root of this same state. A root that the document lacks reads as empty. */
   readonly read: <Format extends ContentFormat>(
