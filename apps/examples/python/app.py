@@ -5,6 +5,7 @@ the daemon to revoke access. Only Python's standard library is used.
 """
 
 import base64
+import hashlib
 import hmac
 import json
 import os
@@ -32,14 +33,10 @@ FORM_BYTES_MAX = 256 * 1024
 HOOK_BYTES_MAX = 96 * 1024 * 1024  # A store has the whole page, as Yjs bytes and as Markdown.
 
 USERS = ["ann", "bob", "cy"]
-ROLES = {
-    "owner": {"access": "manage"},
-    "editor": {"access": "write"},
-    "guest": {"access": "read", "history": False},
-}
+ROLES = {"owner": "manage", "editor": "write", "guest": "read"}
 
 SCHEMA = """
-CREATE TABLE pages (name TEXT PRIMARY KEY, markdown TEXT NOT NULL, ydoc BLOB, revision INTEGER NOT NULL DEFAULT 0);
+CREATE TABLE pages (name TEXT PRIMARY KEY, markdown TEXT NOT NULL, ydoc BLOB);
 CREATE TABLE roles (page TEXT, user TEXT, role TEXT NOT NULL, PRIMARY KEY (page, user));
 CREATE TABLE contributors (page TEXT, user TEXT, PRIMARY KEY (page, user));
 CREATE TABLE sessions (id TEXT PRIMARY KEY, user TEXT NOT NULL);
@@ -48,10 +45,16 @@ INSERT INTO roles VALUES ('welcome', 'ann', 'owner'), ('welcome', 'bob', 'editor
 """
 
 
+def revision_of(markdown, ydoc):
+    """Covers only the content, so other columns can change without disturbing a store."""
+    return hashlib.sha256(markdown.encode()).hexdigest() + hashlib.sha256(ydoc or b"").hexdigest()
+
+
 @contextmanager
 def database():
     """Yields a connection in a transaction."""
     connection = sqlite3.connect(DATA / "wiki.db")
+    connection.create_function("revision_of", 2, revision_of)
     try:
         with connection:
             yield connection
@@ -95,49 +98,40 @@ def authorize(data):
     if user is None:
         return (401,)
     role = role_of(user, data.get("name"))
-    return (200, "application/json", json.dumps({"user": user, **ROLES[role]})) if role else (403,)
+    if role is None:
+        return (403,)
+    # The history stays hidden, because it has text that was removed from the page.
+    return 200, "application/json", json.dumps({"user": user, "access": ROLES[role], "history": False})
 
 
 def load(data):
-    rows = sql("SELECT markdown, ydoc, revision FROM pages WHERE name = ?", data["name"])
+    rows = sql("SELECT markdown, ydoc FROM pages WHERE name = ?", data["name"])
     if not rows:
         return 403, "application/json", json.dumps({"refusal": "This page does not exist."})
-    [(markdown, ydoc, revision)] = rows
-    headers = {"Yarrow-Revision": revision}
-    # To replace a page, set its Markdown, clear its Yjs bytes and raise its revision.
+    [(markdown, ydoc)] = rows
+    headers = {"Yarrow-Revision": revision_of(markdown, ydoc)}
+    # To replace a page, set its Markdown, clear its Yjs bytes, commit, and call POST /reset/NAME.
     if ydoc:
         return 200, "application/octet-stream", ydoc, headers
-    return 200 if markdown else 204, "text/markdown; charset=utf-8", markdown, headers
+    if markdown:
+        return 200, "text/markdown; charset=utf-8", markdown, headers
+    # Unlike status 204, an empty document replaces any text that the daemon still has under this name.
+    return 200, "application/json", json.dumps({"type": "doc", "content": []}), headers
 
 
 def store(data):
-    name, revision = data["name"], int(data["revision"])
-    page = base64.b64decode(data["update"]), data["content"]["default"]
+    name = data["name"]
+    page = data["content"]["default"], base64.b64decode(data["update"])
     with database() as connection:
-        update = "UPDATE pages SET ydoc = ?, markdown = ?, revision = revision + 1 WHERE name = ? AND revision = ?"
-        if connection.execute(update, (*page, name, revision)).rowcount == 0:
+        update = "UPDATE pages SET markdown = ?, ydoc = ? WHERE name = ? AND revision_of(markdown, ydoc) = ?"
+        if connection.execute(update, (*page, name, data["revision"])).rowcount == 0:
             return (409,)
         connection.executemany("INSERT OR IGNORE INTO contributors VALUES (?, ?)", [(name, u) for u in data["editors"]])
-    return 204, "text/plain", b"", {"Yarrow-Revision": revision + 1}
+    return 204, "text/plain", b"", {"Yarrow-Revision": revision_of(*page)}
 
 
-def remove(data):
-    name, revision = data["name"], int(data["revision"])
-    with database() as connection:
-        if connection.execute("DELETE FROM pages WHERE name = ? AND revision = ?", (name, revision)).rowcount == 0:
-            return (409,)
-        for table in ["roles", "contributors"]:
-            connection.execute(f"DELETE FROM {table} WHERE page = ?", (name,))
-    return (204,)
-
-
-HOOKS = {
-    "authorize": authorize,
-    "document.load": load,
-    "document.store": store,
-    "document.delete": remove,
-    "document.erase": remove,
-}
+# No hook deletes a row. To delete a page, delete its rows, commit, and call POST /erase/NAME.
+HOOKS = {"authorize": authorize, "document.load": load, "document.store": store}
 
 
 def is_signed(headers, body):
@@ -262,8 +256,6 @@ if __name__ == "__main__":
     with database() as first:
         if not first.execute("SELECT 1 FROM sqlite_master").fetchone():
             first.executescript(SCHEMA)
-        elif not first.execute("SELECT 1 FROM pragma_table_info('pages') WHERE name = 'revision'").fetchone():
-            first.execute("ALTER TABLE pages ADD COLUMN revision INTEGER NOT NULL DEFAULT 0")
     server = Server(("127.0.0.1", int(os.environ.get("PORT", "8080"))), Handler)
     own_url = f"http://127.0.0.1:{server.server_port}"
     hook_url = f"{own_url}/hooks/yarrow"

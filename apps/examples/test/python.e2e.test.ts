@@ -50,7 +50,7 @@ it("[APP12] the Python wiki loads, stores, authorizes and revokes through the da
 
   const peer = (await ann.locator("#editor").getAttribute("data-peer")).replace("ws", "http");
   const statusOf = async (page, path, headers) => (await page.request.get(peer + path, { headers })).status();
-  expect([await statusOf(bob, "/history/welcome"), await statusOf(cy, "/history/welcome")]).toEqual([200, 403]);
+  expect([await statusOf(bob, "/history/welcome"), await statusOf(cy, "/history/welcome")]).toEqual([403, 403]);
   expect(await statusOf(bob, "/documents/welcome", { origin: "http://127.0.0.1:1" })).toBe(401);
   expect((await fetch(`${wiki.url}/hooks/yarrow`, { method: "POST", body: "{}" })).status).toBe(400);
 
@@ -75,9 +75,7 @@ it("[APP12] with one worker, the wiki stores 100 changed pages while new users c
   onTestFinished(() => database.close());
   const names = Array.from({ length: 100 }, (_, index) => `page${index}`);
   const rows = names.map(
-    (
-      name,
-    ) => `INSERT INTO pages VALUES ('${name}', 'Old', NULL, 0); INSERT INTO sessions VALUES ('of-${name}', '${name}');
+    (name) => `INSERT INTO pages VALUES ('${name}', 'Old', NULL); INSERT INTO sessions VALUES ('of-${name}', '${name}');
       INSERT INTO roles VALUES ('${name}', 'ann', 'owner'), ('welcome', '${name}', 'guest');`,
   );
   database.exec(`BEGIN; ${rows.join("")} INSERT INTO sessions VALUES ('of-ann', 'ann'); COMMIT`);
@@ -93,6 +91,10 @@ it("[APP12] with one worker, the wiki stores 100 changed pages while new users c
   }
   const stored = database.prepare("SELECT count(*) AS count FROM pages WHERE markdown LIKE 'New%' AND ydoc NOT NULL");
   await expect.poll(() => stored.get().count).toBe(100);
+
+  database.exec("UPDATE pages SET markdown = '', ydoc = NULL WHERE name = 'page0'");
+  const cleared = await syncedTab(peer, "page0", { headers: as("ann") });
+  await expect.poll(() => cleared.doc.getXmlFragment("default").toJSON()).not.toContain("New");
 
   const body = new URLSearchParams();
   await fetch(`${wiki.url}/logout`, { method: "POST", headers: as(names[0]), body });
