@@ -51,18 +51,34 @@ async function stop() {
   rmSync(cluster, { recursive: true, force: true });
 }
 
-export async function createPage(name) {
-  await db.query("INSERT INTO pages (name) VALUES ($1)", [name]);
+export async function createPage(name, { content, ydoc } = {}) {
+  await db.query("INSERT INTO pages (name, content, ydoc) VALUES ($1, $2, $3)", [name, content, ydoc]);
   await db.query("INSERT INTO rights SELECT username, $1, 'write' FROM sessions", [name]);
 }
 
 export const rowOf = async (name) => (await db.query("SELECT * FROM pages WHERE name = $1", [name])).rows[0];
 
+/** The changes to the guide's server that the reference describes, as pairs of old and new text. */
+export const EMPTY_ANSWER = [
+  [
+    'return { format: "prosemirror", content: content ?? { type: "doc", content: [] }, revision };',
+    'return content ? { format: "prosemirror", content, revision } : { format: "empty", revision };',
+  ],
+];
+export const DELETING_STORE = [
+  ["return; //", 'return first("DELETE FROM pages WHERE name = $1 AND revision = $2", name, revision); //'],
+];
+
 /** Returns a folder with the guide's server, followed by `more`. `options` are added to those of its peer. */
-export function installGuide(more = "", options = "") {
+export function installGuide(more = "", options = "", changes = []) {
   const folder = temporaryFolder();
   symlinkSync(join(import.meta.dirname, "../../node_modules"), join(folder, "node_modules"));
-  writeFileSync(join(folder, "server.mjs"), blockOf("js").replace("createPeer({", `createPeer({${options}`) + more);
+  let code = blockOf("js");
+  for (const [old, next] of [["createPeer({", `createPeer({${options}`], ...changes]) {
+    if (!code.includes(old)) throw new Error(`the guide's server no longer has ${old}`);
+    code = code.replaceAll(old, () => next);
+  }
+  writeFileSync(join(folder, "server.mjs"), code + more);
   return folder;
 }
 

@@ -1,19 +1,33 @@
 /**
  * The seeded fault test of the `store` hook: three processes of the guide's server on one PostgreSQL table. Every third
- * seed has partitions instead of erasures. `TEST_SEEDS="$(seq 20)"` selects other seeds.
+ * seed has partitions. With an even seed, `store` deletes rows, and revisions are counters that start again in each row.
+ * `TEST_SEEDS="$(seq 20)"` selects other seeds.
  */
-import { expect, onTestFailed, test } from "vitest";
+import { beforeAll, expect, onTestFailed, test } from "vitest";
 import * as Y from "yjs";
 import { Random } from "../../../../packages/core/test/faults/random.ts";
 import { until } from "../../../../packages/core/test/peers.ts";
-import { USERS, createPage, db, openTab, rowOf, usePostgres } from "./database.ts";
+import { ERASURE_STEP } from "../../../../packages/protocol/src/index.ts";
+import { DELETING_STORE, EMPTY_ANSWER, USERS, createPage, db, openTab, rowOf, usePostgres } from "./database.ts";
 import { startInstances } from "./instances.ts";
 
-const SEEDS = process.env["TEST_SEEDS"]?.split(/\s+/).filter(Boolean).map(Number) ?? [1, 3];
+const SEEDS = process.env["TEST_SEEDS"]?.split(/\s+/).filter(Boolean).map(Number) ?? [1, 6];
 const STEPS = 70;
+const COUNTERS = [
+  ["revision FROM", "counter AS revision FROM"],
+  ["revision = $2", "counter = $2"],
+  ["RETURNING revision", "RETURNING counter AS revision"],
+];
 
 usePostgres();
+beforeAll(() =>
+  db.query(`ALTER TABLE pages ADD counter integer NOT NULL DEFAULT 0;
+    CREATE FUNCTION raise_counter() RETURNS trigger LANGUAGE plpgsql AS
+      'BEGIN NEW.counter = OLD.counter + 1; RETURN NEW; END';
+    CREATE TRIGGER counting BEFORE UPDATE ON pages FOR EACH ROW EXECUTE FUNCTION raise_counter()`),
+);
 
+const deletesRows = (seed) => seed % 2 === 0;
 const wordsIn = (text) => text.match(/w\d+z/g) ?? [];
 const bodyOf = (doc) => doc.getXmlFragment("default");
 const wordsOfUpdate = (update) => wordsIn(bodyOf(docOf(update)).toJSON());
@@ -46,6 +60,8 @@ class Page {
   /** Words that the old server has stored. The backend may replace the row before a peer has read them. */
   oldWords = [];
   all = [];
+  /** The incarnation of its latest erasure. */
+  erasure = 0;
 
   constructor(name) {
     this.name = name;
@@ -62,26 +78,27 @@ class Run {
     this.instances = instances;
     this.pages = ["a", "b", "c"].map((letter) => new Page(`${seed}-${letter}`));
     this.hasPartitions = seed % 3 === 0;
+    this.deletesRows = deletesRows(seed);
   }
 
   async step() {
     const [page, instance] = [this.random.pick(this.pages), this.random.pick(this.instances)];
     const weights = { type: 10, rewrite: 4, storeByOldServer: 3, flush: 3, slowDown: 2, fail: 1, kill: 1, deploy: 1 };
-    const choices = Object.entries({
-      ...weights,
-      [this.hasPartitions ? "cutOff" : "erase"]: this.hasPartitions ? 2 : 1,
-    });
+    const choices = Object.entries({ ...weights, erase: 2, cutOff: this.hasPartitions ? 2 : 0 });
     const operation = this.random.pick(choices.flatMap(([name, weight]) => Array(weight).fill(name)));
     this.steps.push(`${operation} ${page.name} at ${this.instances.indexOf(instance)}`);
     await this[operation](page, instance);
+    for (const { name } of this.pages) expect(await rowOf(name), `the row of ${name}`).toBeDefined();
   }
 
   async create(page) {
-    await createPage(page.name);
-    await this.rewrite(page);
+    await createPage(page.name, this.#newRow(page, []));
   }
 
   async type(page, instance) {
+    // An erasure discards what is typed at a peer that has not heard of it. That peer may still store its old document.
+    if (!this.hasPartitions) await until(() => this.#knowsErasure(page, instance));
+    else if (!(await this.#knowsErasure(page, instance))) return this.flush(page, instance);
     const user = this.random.pick(USERS);
     if (!this.#tabs.has(user) || this.random.chance(0.5)) {
       this.#close(user);
@@ -102,12 +119,17 @@ class Run {
   /** It keeps some of the row's words, as an import of an edited export does. */
   async rewrite(page) {
     const kept = wordsIn(JSON.stringify((await rowOf(page.name)).content)).filter(() => this.random.chance(0.5));
+    const { content, ydoc } = this.#newRow(page, kept);
+    await db.query("UPDATE pages SET content = $2, ydoc = $3 WHERE name = $1", [page.name, content, ydoc]);
+  }
+
+  #newRow(page, kept) {
     const words = [...kept, this.#newWord(page)];
     const doc = new Y.Doc();
     for (const word of words) addParagraph(doc, word);
     const ydoc = this.random.chance(0.5) ? Y.encodeStateAsUpdate(doc) : null;
-    await db.query("UPDATE pages SET content = $2, ydoc = $3 WHERE name = $1", [page.name, jsonOf(words), ydoc]);
     Object.assign(page, { rewritten: words, oldCopy: undefined, oldWords: [] });
+    return { content: jsonOf(words), ydoc };
   }
 
   async storeByOldServer(page) {
@@ -150,19 +172,50 @@ class Run {
     return instance.call("pauseLinks", this.random.chance(0.6));
   }
 
-  /** As in the guide. The name is then used for a new page. */
+  /** The name is used for a new page as soon as the call returns. Another peer may lose its links during the call. */
   async erase(page, instance) {
     const { name } = page;
     this.#closeAll((open) => open.page === page);
     instance.setDown(false);
-    await db.query("DELETE FROM rights WHERE page = $1", [name]);
-    if (this.random.chance(0.5)) await db.query("DELETE FROM pages WHERE name = $1", [name]);
-    await instance.call("erase", name);
-    await instance.call("flush", name, { timeoutMs: 120_000 });
-    expect(await rowOf(name)).toBeUndefined();
+    // An erasure does not cover a document that was created after another erasure, of which its peer has not heard.
+    await this.#connect();
     await this.#converge();
-    Object.assign(page, { erased: [...page.all], saved: [] });
+    await db.query("DELETE FROM rights WHERE page = $1", [name]);
+    if (!this.deletesRows || this.random.chance(0.3)) await db.query("DELETE FROM pages WHERE name = $1", [name]);
+    const logged = instance.log.length;
+    const erasing = instance.call("erase", name);
+    if (this.hasPartitions) {
+      const other = this.random.pick(this.instances.filter((one) => one !== instance));
+      const next = { name, erasure: page.erasure + ERASURE_STEP };
+      if (this.random.chance(0.6)) await until(() => this.#knowsErasure(next, other));
+      await other.call("pauseLinks", true);
+    }
+    await erasing;
+    Object.assign(page, { erased: [...page.all], saved: [], erasure: page.erasure + ERASURE_STEP });
+    await until(() => this.#knowsErasure(page, instance));
+    // On a busy machine, the slow database can be silent for a whole second.
+    if (instance.log.includes("has not settled its row", logged)) {
+      this.steps.push("  (not settled)");
+      await this.#connect();
+      await instance.call("flush", name, { timeoutMs: 120_000 });
+      await this.#converge();
+    }
+    expect(await rowOf(name)).toBeUndefined();
     await this.create(page);
+  }
+
+  async #knowsErasure({ name, erasure }, instance) {
+    return erasure === 0 || (await instance.call("show", name).catch(() => undefined))?.incarnation >= erasure;
+  }
+
+  /** A peer that has missed an erasure stores the new page under erased ids. The status then asks for a reset. */
+  async #resetWhereAsked() {
+    for (const { detail } of (await this.#statuses()).flatMap(({ problems }) => problems)) {
+      const name = /"([^"]+)": its row has content that was erased/.exec(detail)?.[1];
+      if (name === undefined || this.steps.includes(`reset ${name}`)) continue;
+      this.steps.push(`reset ${name}`);
+      await this.instances[0].call("reset", name);
+    }
   }
 
   async heal() {
@@ -179,10 +232,16 @@ class Run {
       await until(async () => (await instance.call("status")).sessions === 0);
       const tab = openTab(instance, name, "ann");
       await until(() => tab.synced);
-      await until(() => this.#isStored(name));
+      await until(async () => {
+        await this.#resetWhereAsked();
+        return this.#isStored(name);
+      });
       tab.destroy();
     }
-    await until(async () => (await this.#statuses()).every(({ background = [] }) => background.length === 0));
+    await until(async () => {
+      await this.#resetWhereAsked();
+      return (await this.#statuses()).every(({ background = [] }) => background.length === 0);
+    });
     await this.#converge();
   }
 
@@ -239,7 +298,8 @@ test.each(SEEDS)(
   "[ROW9] rows and documents end equal, and nothing is lost (seed %i)",
   { timeout: 600_000 },
   async (seed) => {
-    const run = new Run(seed, await startInstances());
+    const changes = deletesRows(seed) ? [...EMPTY_ANSWER, ...DELETING_STORE, ...COUNTERS] : [];
+    const run = new Run(seed, await startInstances(changes));
     onTestFailed(() => console.error(run.steps.join("\n"), ...run.instances.map(({ log }) => log.slice(-4_000))));
     for (const page of run.pages) await run.create(page);
     for (let step = 0; step < STEPS; step++) await run.step();

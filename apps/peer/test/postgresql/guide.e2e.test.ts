@@ -11,7 +11,8 @@ import { byName } from "../../../../packages/core/test/features/consumers/receiv
 import { Random } from "../../../../packages/core/test/faults/random.ts";
 import { startPeer, until } from "../../../../packages/core/test/peers.ts";
 import { seeds } from "../../../../scripts/test/rounds.ts";
-import { USERS, createPage, databaseUrl, db, installGuide, openTab, rowOf, usePostgres } from "./database.ts";
+import { DELETING_STORE, EMPTY_ANSWER, USERS } from "./database.ts";
+import { createPage, databaseUrl, db, installGuide, openTab, rowOf, usePostgres } from "./database.ts";
 
 const STEPS = 60;
 
@@ -155,33 +156,59 @@ test("[APP19] stopping stores the last edit with its editor, and a deleted page 
   expect(refused.reason).toBe("This page does not exist.");
 });
 
-test("[APP19] a page can be renamed, and a renamed or deleted name used again, as the guide describes", async () => {
-  const cwd = installGuide(`
+/** Runs a backend's code after the guide's server, and checks the words that the rows then have. */
+async function expectRows(code, changes, expected) {
+  const backend = `
+    const pageOf = (text) => ({ type: "doc", content: [{ type: "paragraph", content: [{ type: "text", text }] }] });
+    const insert = (name, content) => db.query("INSERT INTO pages (name, content) VALUES ($1, $2)", [name, content]);
+    const remove = (name) => db.query("DELETE FROM pages WHERE name = $1", [name]);
     async function create(name, text) {
-      const content = { type: "doc", content: [{ type: "paragraph", content: [{ type: "text", text }] }] };
-      await db.query("INSERT INTO pages (name, content) VALUES ($1, $2)", [name, content]);
-      await peer.write(name, content, { format: "prosemirror" });
+      await insert(name, pageOf(text));
+      await peer.write(name, pageOf(text), { format: "prosemirror" });
     }
-    await create("draft", "word1");
-    await db.query("INSERT INTO pages (name) VALUES ('final')");
-    await peer.rename("draft", "final");
-    await peer.flush("draft");
-    await create("draft", "word2");
-
-    await create("reused", "word3");
-    await db.query("DELETE FROM pages WHERE name = 'reused'");
-    await peer.erase("reused");
-    await peer.flush("reused");
-    await create("reused", "word4");
-
-    for (const name of ["draft", "reused"]) await peer.flush(name);
+    ${code}
+    for (const name of ${JSON.stringify(Object.keys(expected))}) await peer.flush(name);
     await peer.close();
-    await db.end();`);
+    await db.end();`;
+  await db.query("DELETE FROM pages");
   const env = { DATABASE_URL: databaseUrl, LISTEN: "127.0.0.1:0" };
-  await promisify(execFile)(process.execPath, ["server.mjs"], { cwd, env });
-  for (const [name, word] of Object.entries({ final: "word1", draft: "word2", reused: "word4" })) {
+  await promisify(execFile)(process.execPath, ["server.mjs"], { cwd: installGuide(backend, "", changes), env });
+  for (const [name, words] of Object.entries(expected)) {
     const [{ ydoc, content }, doc] = [await rowOf(name), new Y.Doc()];
     Y.applyUpdate(doc, ydoc);
-    expect([wordsOf(doc), wordsIn(JSON.stringify(content))]).toEqual([[word], [word]]);
+    expect([wordsOf(doc), wordsIn(JSON.stringify(content))], name).toEqual([words, words]);
   }
+}
+
+test("[APP19] a page can be replaced, cleared, deleted and restored, as the guide describes", async () => {
+  const code = `
+    for (const name of ["replaced", "cleared", "reused", "restored", "unannounced"]) await create(name, "word1");
+    await insert("unopened");
+    for (const [name, content] of [["replaced", pageOf("word2")], ["cleared"], ["unopened"]]) {
+      await db.query("UPDATE pages SET content = $2, ydoc = NULL WHERE name = $1", [name, content]);
+      await peer.reset(name);
+    }
+    const { ydoc } = await first("SELECT ydoc FROM pages WHERE name = 'restored'");
+    for (const name of ["reused", "restored"]) await remove(name).then(() => peer.erase(name));
+    await create("reused", "word3");
+    await db.query("INSERT INTO pages (name, ydoc) VALUES ('restored', $1)", [ydoc]);
+    await peer.reset("restored");
+    await remove("unannounced");
+    await insert("unannounced");`;
+  const blank = { cleared: [], unopened: [], unannounced: [] };
+  await expectRows(code, [], { replaced: ["word2"], reused: ["word3"], restored: ["word1"], ...blank });
+});
+
+test.each([
+  ["the backend", [], `await peer.flush("final"); await remove("draft"); await peer.flush("draft");`],
+  ["store", DELETING_STORE, ""],
+])("[APP19] a page can be renamed and copied, and its name used again, if %s deletes rows", async (_, more, end) => {
+  const code = `
+    await create("draft", "word1");
+    for (const name of ["final", "copy"]) await insert(name);
+    await peer.copy("draft", "copy");
+    await peer.rename("draft", "final");
+    ${end}
+    await create("draft", "word2");`;
+  await expectRows(code, [...EMPTY_ANSWER, ...more], { final: ["word1"], copy: ["word1"], draft: ["word2"] });
 });

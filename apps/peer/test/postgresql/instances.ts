@@ -23,7 +23,8 @@ process.on("message", async ({ id, method, args }) => {
 closed.then(() => peer.close()).then(() => process.disconnect());
 process.send({ id: 0 });`;
 
-export async function startInstances() {
+/** `changes` are those of `installGuide`. */
+export async function startInstances(changes) {
   const key = join(temporaryFolder(), "peer.key");
   writeFileSync(key, generateKeyPairSync("ed25519").privateKey.export({ type: "pkcs8", format: "pem" }), {
     mode: 0o600,
@@ -32,7 +33,8 @@ export async function startInstances() {
   const instances = ports.map((port, index) => {
     const peers = ports.slice(0, index).map((other) => `ws://127.0.0.1:${other}`);
     // The first one has a lasting disk.
-    return new Instance(port, { cluster: "wiki", key, peers, ephemeral: index > 0 && { timeoutMs: 120_000 } });
+    const ephemeral = index > 0 && { timeoutMs: 120_000 };
+    return new Instance(port, { cluster: "wiki", key, peers, ephemeral }, changes);
   });
   for (const instance of instances) await instance.deploy();
   return instances;
@@ -44,6 +46,7 @@ class Instance {
   readonly url;
   readonly #port;
   readonly #options;
+  readonly #changes;
   readonly #connections = new Set();
   readonly #calls = new Map();
   readonly #proxy = createServer((socket) => this.#forward(socket)).listen(0, "127.0.0.1");
@@ -54,10 +57,11 @@ class Instance {
   #exited;
   log = "";
 
-  constructor(port, options) {
+  constructor(port, options, changes) {
     this.url = `ws://127.0.0.1:${port}`;
     this.#port = port;
     this.#options = options;
+    this.#changes = changes;
     onTestFinished(async () => {
       await this.#stop("SIGKILL");
       this.setDown(true);
@@ -88,7 +92,7 @@ class Instance {
     if (exit !== undefined && exit[0] !== 0)
       throw new Error(`an instance ended with ${exit}: ${this.log.slice(-2_000)}`);
     if (this.#folder === undefined || this.#options.ephemeral)
-      this.#folder = installGuide(REMOTE_CONTROL, `...${JSON.stringify(this.#options)},`);
+      this.#folder = installGuide(REMOTE_CONTROL, `...${JSON.stringify(this.#options)},`, this.#changes);
     await this.#start();
   }
 
