@@ -174,6 +174,8 @@ export const COMMON_LIMITS: Readonly<Record<string, readonly (readonly [what: st
     ["Duration of a [`load`](loading.md) call", "{LOAD_TIMEOUT_MS}, and as long in the queue"],
     ["Calls of `load`", "{LOADS_RUNNING_MAX} running, {LOADS_WAITING_MAX} waiting"],
     ["Duration of a `store` call", "{LOAD_TIMEOUT_MS}"],
+    ["A deletion's wait for a silent database", "{DATABASE_SILENCE_MS}"],
+    ["Calls of `store` within deletions", "{REMOVALS_RUNNING_MAX} running"],
     ["Roots in an answer", "{LOAD_ROOTS_MAX}"],
     ["Retries of a name", "One in {LOAD_RETRY_MS}"],
     ["Data that sessions send meanwhile", "{LOAD_SESSION_BYTES_MAX} each, {LOAD_BUFFER_BYTES_MAX} in total"],
