@@ -71,8 +71,9 @@ it("[DOC70] a session that claims to have written an upload does not get its del
 });
 
 describe("[DOC70] a document's only subscriber", () => {
+  // These are embedded handles, because a session's upload loses its deleted text before it is stored.
   const attach = (subscriber: number, name = "n") =>
-    ({ type: "attach", subscriber, name, stateVector: Uint8Array.of(0) }) as const;
+    ({ type: "attach", subscriber, name, stateVector: Uint8Array.of(0), countsCopies: true }) as const;
   const edit = (subscriber: number, update: Uint8Array) =>
     ({ type: "edit", subscriber, update, by: USER, principal: "ann" }) as const;
   const detach = (subscriber: number) => ({ type: "detach", subscriber }) as const;
