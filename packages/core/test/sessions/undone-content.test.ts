@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
 import { keptTexts, startClient, storedText, textOf } from "../../../client/test/clients.ts";
+import { authorize, goOffline } from "../../../client/test/collection/collections.ts";
 import { settle, startPeer, temporaryFolder, until } from "../peers.ts";
 import { connectClient, connectSynced } from "../stock-client.ts";
 
@@ -70,6 +71,20 @@ it("[HIS19] [RULE2] a refused paste that is undone is not stored, and can be red
   textOf(page).delete(3, PASSWORD.length - 3);
   await expect.poll(() => storedText(peer, "a")).toBe("tr0Agenda");
   expect(await hasStored(PASSWORD.slice(3))).toBe(false);
+});
+
+it("[HIS19] an undone paste is not stored if a collection sends the document's offline edits", async () => {
+  const { peer, hasStored } = await startWithPage({ authorize });
+  await peer.rename("a", "pumps/1");
+  const { client, pumps, reconnect } = await goOffline(peer);
+  const page = client.open("pumps/1");
+  await until(() => page.state.loaded);
+  typeAndUndoPaste(page.doc);
+  await until(() => !pumps.state.saved);
+  page.end();
+  await reconnect();
+  expect(await storedText(peer, "pumps/1")).toBe("Agenda!");
+  expect(await hasStored(PASSWORD)).toBe(false);
 });
 
 it("[HIS19] text that was sent before its undo stays in the history", async () => {

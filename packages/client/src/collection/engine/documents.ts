@@ -214,7 +214,8 @@ export class DocumentBridge {
     const copy = load(snapshot.state);
     const offered = own ?? document.hidden.encode(Y.encodeStateVector(copy));
     if (!absorb(copy, offered)) return false;
-    const update = followsEdits ? mergeEdits(base, [offered]) : offered;
+    // This also drops the deleted content that an undo manager has kept.
+    const update = mergeEdits(base, [offered]);
     const followsMerge = hasMergedSince(document, base) || undefined;
     void this.#writer.add(feed, { ...source, name, base, update, client: doc.clientID, followsMerge });
     this.#context.publish();
