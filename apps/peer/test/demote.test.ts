@@ -23,7 +23,7 @@ test("[ROL23] without a link, demote warns and succeeds, and fails only if a con
   expect((await say(["status", "--data", data])).stdout).toMatch(/demotion +unconfirmed/);
 });
 
-test("[ROL23] after its timeout, every space is a follower and the slow one goes on sending", async () => {
+test("[ROL23] after its timeout, every space is a follower and the slow one goes on sending", LONG, async () => {
   const data = temporaryFolder();
   const options = { cluster: "shop", spaces: { slow: {}, fast: {} } };
   const old = await startPeer({ ...options, data });

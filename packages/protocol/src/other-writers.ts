@@ -1,4 +1,4 @@
-/** The optional last field of `lag-report`. Its marker keeps it apart from the trailing bytes of later versions. */
+/** The optional last field of `lag-report` since version 9. Trailing bytes without its marker belong to a later version. */
 import * as read from "./decode-fields.ts";
 import type { Encoder } from "./encode-fields.ts";
 import { list, raw, uint } from "./encode-fields.ts";
@@ -7,7 +7,7 @@ import { BEAT_WRITERS_MAX } from "./limits.ts";
 import { fromHex } from "./reader.ts";
 import type { Reader } from "./reader.ts";
 
-const MARKER = 8;
+const MARKER = 9;
 const PEER_ID_BYTES = 16;
 
 export function encodeOtherWriters(encoder: Encoder, writers: readonly PeerId[] | undefined): void {

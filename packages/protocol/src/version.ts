@@ -4,7 +4,7 @@
  */
 
 /** The newest version that this release supports. */
-export const PROTOCOL_VERSION = 8;
+export const PROTOCOL_VERSION = 9;
 
 /** The oldest version that this release supports. */
 export const PROTOCOL_VERSION_MIN = 3;
@@ -67,8 +67,8 @@ export const HAND_OVER_ROUND_MIN = 2 ** 44;
 /** Round numbers from this one belong to a demotion. */
 export const DEMOTION_ROUND_MIN = 2 ** 45;
 
-/** The feature bit of a peer that confirms a demotion in either role, and names its other writers in `lag-report`. */
-export const FEATURE_DEMOTION = 8_192;
+/** The first version that confirms a demotion in either role, and names its other writers in `lag-report`. */
+export const DEMOTION_SINCE_VERSION = 9;
 
 /** The WebSocket subprotocol that marks a connection as a link between peers. */
 export const LINK_SUBPROTOCOL = "yarrow.peer.1";

@@ -13,6 +13,8 @@ const WIRE_FORMATS: { readonly [version: number]: string } = {
   6: "9596ef40787e271a",
   7: "0f77864f8b57756d",
   8: "fd7e119d6b7df2d3",
+  // It adds only an optional field, whose bytes other-writers.test.ts pins.
+  9: "fd7e119d6b7df2d3",
 };
 
 it("the wire format cannot change without a new protocol version", () => {

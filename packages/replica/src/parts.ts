@@ -5,7 +5,6 @@
 import type { ClusterId, PeerId, ProcessId, Role } from "@yarrow/protocol";
 import {
   FEATURE_COMPRESSION,
-  FEATURE_DEMOTION,
   FEATURE_EPHEMERAL,
   FEATURE_EXPRESS_REPAIR,
   FEATURE_PIECES_LAST,
@@ -272,7 +271,6 @@ function assembleLinks(
   const offered =
     FEATURE_EXPRESS_REPAIR |
     FEATURE_RESUMPTION |
-    FEATURE_DEMOTION |
     (options.ephemeral ? FEATURE_EPHEMERAL : 0) |
     (options.compression ? FEATURE_COMPRESSION : 0);
   const links: Links = new Links({

@@ -10,7 +10,7 @@
  *    and the descent is repeated until none differs.
  */
 import type { Custody, Documents, Nodes, PendingUpdate } from "@yarrow/protocol";
-import { EPHEMERAL_SINCE_VERSION, FEATURE_DEMOTION } from "@yarrow/protocol";
+import { DEMOTION_SINCE_VERSION, EPHEMERAL_SINCE_VERSION } from "@yarrow/protocol";
 import { readPending, REFUSALS } from "../departure/attempt.ts";
 import type { AttemptParts } from "../departure/attempt.ts";
 import { describeNames } from "../departure/describe-names.ts";
@@ -51,7 +51,7 @@ export class Drain {
   readonly #transfer: Transfer;
   readonly #canConfirm: boolean;
   /** The pending updates from the start that the other peer has not taken yet, in batches. */
-  #pending: PendingUpdate[][];
+  readonly #pending: PendingUpdate[][];
   #differences: OwnDifferences;
   #phase: Phase;
   /** Why this drain cannot end in a confirmation. */
@@ -73,7 +73,7 @@ export class Drain {
     this.#activeAt = now;
     const { role, protocolMax } = link.hello!;
     const knowsCustody = protocolMax >= EPHEMERAL_SINCE_VERSION;
-    this.#canConfirm = link.offers(FEATURE_DEMOTION) || (knowsCustody && role === "writer");
+    this.#canConfirm = protocolMax >= DEMOTION_SINCE_VERSION || (knowsCustody && role === "writer");
     this.#pending = readPending(parts.store);
     if (this.#pending.length > 0 && !(knowsCustody && link.takesOurs)) {
       const names = new Set(this.#pending.flat().map(({ name }) => name));

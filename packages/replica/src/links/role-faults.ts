@@ -3,7 +3,7 @@
  * with data that no writer will send to it. It only reports them, and affects no decisions.
  */
 import type { PeerId, Role } from "@yarrow/protocol";
-import { FEATURE_DEMOTION } from "@yarrow/protocol";
+import { DEMOTION_SINCE_VERSION } from "@yarrow/protocol";
 import type { Surplus } from "../anti-entropy/surplus.ts";
 import type { ReplicaConfig } from "../config.ts";
 import type { Effect } from "../effect.ts";
@@ -80,7 +80,7 @@ export class RoleFaults {
     const rounds = surplus.roundsAhead(link);
     const report = link.lag.report?.report;
     // An earlier release does not say which other writers it hears.
-    if (rounds < config.stuckRoundsAlarm || report === undefined || !link.offers(FEATURE_DEMOTION)) {
+    if (rounds < config.stuckRoundsAlarm || report === undefined || link.hello!.protocolMax < DEMOTION_SINCE_VERSION) {
       this.#leads.delete(link);
       return false;
     }

@@ -1,12 +1,9 @@
 /** What a demoted writer sends, when it gives up, and what counts as confirmed. */
-import { FEATURE_DEMOTION } from "@yarrow/protocol";
 import { expect, it } from "vitest";
 import { Cluster, Editor, textOf } from "./cluster.ts";
 
 const asEarlierRelease = (message) =>
-  message.type === "hello"
-    ? { ...message, release: "0.11.0", features: message.features & ~FEATURE_DEMOTION }
-    : message;
+  message.type === "hello" ? { ...message, release: "0.11.0", protocolMax: 8 } : message;
 
 function pair(role = "follower", alters?) {
   const cluster = new Cluster();
