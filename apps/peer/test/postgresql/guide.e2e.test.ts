@@ -114,8 +114,10 @@ test.each(seeds(3))("[APP19] users switch servers at random, and no saved word i
 test("[APP19] if both servers begin an empty page, the old server's row wins and the peer's text is a version", async () => {
   await createPage("begun");
   const [guide, old] = await Promise.all([startGuide(), startHocuspocus()]);
-  const [atGuide, atOld] = [guide, old].map((server) => openTab(server, "begun", "ann"));
+  // The old server comes first, because the peer stores a blank page as soon as it loads it.
+  const atOld = openTab(old, "begun", "ann");
   await until(() => atOld.synced);
+  const atGuide = openTab(guide, "begun", "ann");
   await type(atGuide, "word1");
   await type(atOld, "word2");
   const storedWords = async () => {
@@ -140,8 +142,8 @@ test("[APP19] stopping stores the last edit with its editor, and a deleted page 
   const guide = await startGuide();
   const tabs = ["kept", "deleted"].map((name) => openTab(guide, name, "bob"));
   await Promise.all(tabs.map((tab) => type(tab, "word1")));
-  // The first store starts a worker thread, which on a busy machine takes longer than a closing peer waits.
-  await until(async () => (await rowOf("kept")).ydoc !== null);
+  // The first store of an edit starts a worker thread, which on a busy machine takes longer than a closing peer waits.
+  await until(async () => (await rowOf("kept")).contributors.length > 0);
   await db.query("DELETE FROM pages WHERE name = 'deleted'");
   await Promise.all(tabs.map((tab) => type(tab, "word2")));
   expect(await guide.stop("SIGTERM")).toEqual([0, null]);
