@@ -35,6 +35,7 @@ import { hasProjection, removeProjection } from "./projection-table.ts";
 import { tooLarge } from "./query-child.ts";
 import type { QueryReply } from "./query-child.ts";
 import { QueryQueue } from "./query-queue.ts";
+import { QueryTimeout } from "./query-timeout.ts";
 import type { Find } from "./run-find.ts";
 import type { QueryWork } from "./run-query.ts";
 import { SharedReplies } from "./shared-replies.ts";
@@ -44,7 +45,6 @@ import {
   QUERY_ROWS,
   QUERY_ROWS_MAX,
   QUERY_TIMEOUT_MAX_MS,
-  QUERY_TIMEOUT_MS,
 } from "./query-limits.ts";
 import { TEXT_INDEXES, textIndexesOf } from "./text-indexes.ts";
 import type { TextIndex } from "./text-indexes.ts";
@@ -227,68 +227,26 @@ export class Queries {
   }
 
   async #run(work: QueryWork, options: QueryOptions, user: string | undefined): Promise<Answer> {
-    const timeoutMs = within(options.timeoutMs ?? QUERY_TIMEOUT_MS, 1, QUERY_TIMEOUT_MAX_MS, "timeoutMs");
-    options.signal?.throwIfAborted();
-    const ended = new AbortController();
-    // The default timeout is meant for the query, so the time in which the projection catches up does not count.
-    const waitsUntilMs = options.timeoutMs === undefined ? performance.now() + QUERY_TIMEOUT_MAX_MS : 0;
-    let isWaiting = false;
-    let isCatchingUp = false;
-    const extend = (): boolean => {
-      const mayWait = isWaiting && this.#projection?.state.state !== "failing" && performance.now() < waitsUntilMs;
-      if (mayWait) timer.refresh();
-      return mayWait;
-    };
-    const timer = setTimeout(() => isCatchingUp || extend() || ended.abort(timedOut(timeoutMs)), timeoutMs);
-    const onAbort = (): void => ended.abort(options.signal?.reason);
-    options.signal?.addEventListener("abort", onAbort, { once: true });
-    /** This wait must not make the query fail, so its timeout starts again afterwards. */
-    const waitUntimed = async (isOver: () => boolean, waitMs: number): Promise<void> => {
-      isCatchingUp = true;
-      await this.#waitUntil(isOver, waitMs, ended.signal);
-      isCatchingUp = false;
-      timer.refresh();
-    };
+    const timeout = new QueryTimeout(options);
     let catchUp: CatchUp | undefined;
     try {
       if (options.after !== undefined) {
-        await this.#options.peer.waitFor(options.after, { timeoutMs, signal: ended.signal });
+        await this.#options.peer.waitFor(options.after, { timeoutMs: timeout.ms, signal: timeout.signal });
       }
       this.#assertOn();
       const projection = this.#projection ?? this.#open();
       catchUp = projection.catchUp(prefixOf(work), this.#options.store.lastSequence());
-      const { isDone } = catchUp;
-      const textIndexes = textIndexesOf(work);
-      const isBuilt = (): boolean => projection.stateFor([]).state === "ready";
-      const isFilled = (): boolean => projection.stateFor(textIndexes).state === "ready";
-      const isCurrent = (): boolean => isFilled() && isDone();
-      const waitTimed = async (isOver: () => boolean): Promise<void> => {
-        isWaiting = true;
-        while (!isOver()) {
-          await this.#advance(textIndexes, ended.signal);
-          extend();
-        }
-        isWaiting = false;
-      };
-      const needsCurrent = options.after !== undefined || "find" in work;
-      const catchUpMs = (options.timeoutMs ?? QUERY_TIMEOUT_MAX_MS) / 2;
-      const isDelayed = !isCurrent() && this.#queue.hasSpace;
+      const isCurrent = projection.stateFor(textIndexesOf(work)).state === "ready" && catchUp.isDone();
+      const isDelayed = !isCurrent && this.#queue.hasSpace;
       let mayReplace = true;
       for (;;) {
-        if (!isBuilt()) await waitTimed(isBuilt);
-        // This outlasts a restart of the thread, because the data would otherwise be older by the whole deferral.
-        if (!isDone() && projection.hasDeferred) await waitUntimed(isDone, QUERY_DEFERRED_WAIT_MS);
-        if (!isFilled()) await waitTimed(isFilled);
-        if (!isCurrent()) {
-          if (needsCurrent) await waitTimed(isCurrent);
-          else await waitUntimed(() => isCurrent() || projection.state.state === "failing", catchUpMs);
-        }
+        await this.#awaitProjection(work, options, catchUp, timeout);
         const { builds } = projection;
         const askedMs = performance.now();
         const job = { file: this.#file, ...work };
         const key = JSON.stringify([projection.version, job, user]);
         const grace = { timeoutMs: QUERY_TIMEOUT_MAX_MS + GRACE_MS };
-        const { reply, shared } = await this.#shared.reply(key, ended.signal, (nobodyWaits) =>
+        const { reply, shared } = await this.#shared.reply(key, timeout.signal, (nobodyWaits) =>
           this.#queue.run({ ...job, ...grace }, nobodyWaits, user, isDelayed),
         );
         const { outcome } = reply;
@@ -302,9 +260,35 @@ export class Queries {
       }
     } finally {
       catchUp?.cancel();
-      clearTimeout(timer);
-      options.signal?.removeEventListener("abort", onAbort);
+      timeout.clear();
     }
+  }
+
+  /** Waits until the projection is built and has caught up. SQL and searches without a token may give up on the latter. */
+  async #awaitProjection(
+    work: QueryWork,
+    options: QueryOptions,
+    { isDone }: CatchUp,
+    timeout: QueryTimeout,
+  ): Promise<void> {
+    const projection = this.#projection!;
+    const textIndexes = textIndexesOf(work);
+    const isBuilt = (): boolean => projection.stateFor([]).state === "ready";
+    const isFilled = (): boolean => projection.stateFor(textIndexes).state === "ready";
+    const isCurrent = (): boolean => isFilled() && isDone();
+    const isFailing = (): boolean => projection.state.state === "failing";
+    const advance = (): Promise<void> =>
+      timeout.excuse(this.#advance(textIndexes, timeout.signal), () => timeout.isExtensible && !isFailing());
+
+    while (!isBuilt()) await advance();
+    // This outlasts a restart of the thread, because the data would otherwise be older by the whole deferral.
+    if (!isDone() && projection.hasDeferred)
+      await timeout.excuse(this.#waitUntil(isDone, QUERY_DEFERRED_WAIT_MS, timeout.signal));
+    const mayRun = options.after !== undefined || "find" in work ? isCurrent : isFilled;
+    while (!mayRun()) await advance();
+    if (isDone()) return;
+    const waitMs = (options.timeoutMs ?? QUERY_TIMEOUT_MAX_MS) / 2;
+    await timeout.excuse(this.#waitUntil(() => isCurrent() || isFailing(), waitMs, timeout.signal));
   }
 
   /** Waits for reports of the projection until the condition holds, but gives up after `waitMs`. */
@@ -389,12 +373,6 @@ function answerOf({ outcome, rows }: QueryReply, projection: Projection, askedMs
         hint: "If this happens again, run `yarrow query --rebuild`.",
       });
   }
-}
-
-function timedOut(timeoutMs: number): YarrowError {
-  return new YarrowError("YARROW_QUERY_TIMEOUT", `the query took longer than ${timeoutMs} ms and was cancelled`, {
-    hint: "Narrow the query, or raise its timeout.",
-  });
 }
 
 function notReady(state: ProjectionState): YarrowError {

@@ -54,7 +54,7 @@ it("[QRY34] queries index only their own prefix, and each document once, while S
   expect(indexedPages()).toBe(0);
   const options = { prefix: "b/", ...PATIENT };
   const answers = await Promise.all([search, find, search].map((ask) => ask(peer, "new", options)));
-  expect(answers).toEqual(Array(3).fill(["b/1", "b/2"]));
+  for (const names of answers) expect(names).toEqual(["b/1", "b/2"]);
   expect(indexedPages()).toBe(2);
   await write(peer, "b/1", "newer");
   expect(await search(peer, "new", options)).toEqual(["b/2"]);
@@ -76,7 +76,7 @@ it("[QRY34] the wait for deferred changes counts against no timeout, and can be 
   stop.abort("enough");
   await expect(aborted).rejects.toBe("enough");
   release();
-  expect(await answers).toEqual(Array(2).fill(["a/1", "a/2"]));
+  for (const names of await answers) expect(names).toEqual(["a/1", "a/2"]);
 });
 
 it("[QRY3] deferred changes are indexed without any budget once they are overdue", async () => {
@@ -125,7 +125,7 @@ it.for(seeds(2))("[QRY34] [ERA1] queries are current among writes and faults (se
   if (seed % 2 === 0) sharedBudgetMemory().small.fill(Infinity);
   const data = temporaryFolder();
   const peer = await startPeer({ data, query: true, indexes: ["word"], durability: "normal" });
-  const words = new Map();
+  const words = new Map<string, string>();
   const secrets = new Map();
   const anyWord = () => random.pick(["red", "green"]);
   const folder = () => random.pick(["a/", "a/x/", "ab/", "b/"]);
