@@ -95,7 +95,9 @@ export function markdownBlocks(document: RichNode, part: RichNode = document): M
       sources,
       write: (memo) => {
         if (memo === undefined) return verified("write") ?? asJson();
-        return memo(blockKey(sources, [target, alternates[index]]), () => verified("write")) ?? asJson();
+        // A new block flips the alternation of all that follow, but only lists show it.
+        const isAlternate = block.role.endsWith("List") && alternates[index] === true;
+        return memo(blockKey(sources, [target, isAlternate]), () => verified("write")) ?? asJson();
       },
       writeForFile: () => {
         const text = verified("file");
