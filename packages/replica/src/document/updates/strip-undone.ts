@@ -5,12 +5,12 @@
  * Content that a merge has hidden is not listed, and stays. If some of it is in a deleted container, the update also keeps
  * its shared types and the keys in them, from which the search for conflicts learns where that content was.
  */
+import { addRanges } from "../encoding/delete-set.ts";
 import type { DeleteSet } from "../encoding/delete-set.ts";
 import { Ranges } from "../encoding/ranges.ts";
 import { scanUpdate } from "../encoding/scan-update.ts";
 import type { ScannedDeletes, ScannedUpdate } from "../encoding/scan-update.ts";
 import { CONTENT_KIND, TYPE } from "../encoding/update-reader.ts";
-import { contributionOf } from "../lattice/absorb.ts";
 import { ORPHANED, lastWhere, placeStructs } from "../structs/struct-places.ts";
 import type { PlacedStructs } from "../structs/struct-places.ts";
 import { stripListedDeletes } from "./strip-deleted.ts";
@@ -21,7 +21,9 @@ import { stripListedDeletes } from "./strip-deleted.ts";
  */
 export function stripUndone(update: ScannedUpdate): ScannedUpdate {
   if (update.sections.length === 0 || !update.deletes.some((listed) => hasContentOf(update, listed))) return update;
-  const { deletes } = contributionOf(update);
+  const deletes = new Map<number, Ranges>();
+  for (const { client, ranges } of [...update.deletes, ...update.implied])
+    addRanges(deletes, client, Ranges.from(ranges));
   const deleteSet = update.bytes.subarray(update.deleteSetOffset);
   const placed = placeStructs(update, deletes);
   const stripped = hasUnlistedOrphan(placed, deletes)
