@@ -104,7 +104,7 @@ const PROVIDERS = {
 function offlineTab(release: string, { url }: Peer, name: string, page: object): Tab {
   const { piece, ...imports } = PROVIDERS[release];
   return new Tab((reload) => {
-    const defaults = { peer: url, name, token: "ann", showEditor() {}, closeEditor() {}, location: { reload } };
+    const defaults = { peerUrl: url, name, token: "ann", showEditor() {}, closeEditor() {}, location: { reload } };
     const given = { Y, ...indexeddb, ...imports, ...defaults, ...page };
     return runPiece("Handle a rename or deletion", [1, piece], given, "{ doc, get provider() { return provider; } }");
   });
