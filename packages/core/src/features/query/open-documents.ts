@@ -4,12 +4,13 @@
  *
  * When the edited documents outgrow the cache, each would be evicted before its next use, at a high cost in memory and
  * garbage collection. A second cache with the same budget therefore holds only ids, and shows whether keeping a document
- * would have paid the last time. Other documents are kept only while the cache is nearly empty.
+ * would have paid the last time. Other documents are kept while the cache is nearly empty. Queries that wait for all
+ * documents tend to recur and gain from every hit, so their documents may also fill the free space.
  */
 import type { ArrivalSequence, DocumentId, DocumentRow, ReadableDocument } from "@yarrow/replica";
 import type { Cache } from "../../base/cache.ts";
 import type { SpaceCaches } from "../../base/space-caches.ts";
-import { OPEN_BYTES_MIN, OPEN_TRIAL_SHARE } from "./query-limits.ts";
+import { OPEN_BYTES_MIN, OPEN_LIFETIME_MS, OPEN_TRIAL_SHARE } from "./query-limits.ts";
 
 export interface OpenDocument {
   readonly document: ReadableDocument;
@@ -22,14 +23,15 @@ export class OpenDocuments {
   readonly #recent: Cache<DocumentId, true>;
 
   constructor(caches: SpaceCaches) {
-    this.#open = caches.of("indexed-documents");
-    this.#recent = caches.of("indexed-ids", { onRemoved: (id) => this.#open.delete(id) });
+    this.#open = caches.of("indexed-documents", { lifetimeMs: OPEN_LIFETIME_MS });
+    this.#recent = caches.of("indexed-ids");
   }
 
   /** Whether a document with this many stored bytes should stay decoded. */
-  isWorthKeeping(id: DocumentId, bytes: number): boolean {
+  isWorthKeeping(id: DocumentId, bytes: number, mayFill: boolean): boolean {
     const { size, sizeMax } = this.#open;
     if (bytes < OPEN_BYTES_MIN || bytes > sizeMax) return false;
+    if (mayFill && (this.#open.peek(id) !== undefined || size + bytes <= sizeMax)) return true;
     return this.#recent.peek(id) !== undefined || size < OPEN_TRIAL_SHARE * sizeMax;
   }
 
@@ -43,7 +45,6 @@ export class OpenDocuments {
   }
 
   keep({ id, incarnation, lastSequence }: DocumentRow, bytes: number, document: ReadableDocument): void {
-    this.drop(id);
     this.#open.set(id, { document, incarnation, sequence: lastSequence }, bytes);
     this.#recent.set(id, true, bytes);
   }

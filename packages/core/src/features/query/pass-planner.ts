@@ -28,7 +28,7 @@ export interface Demand {
 
 export interface Plan {
   /** A size stands for background work, which counts against the budget. */
-  readonly purpose: "awaited" | "import" | DocumentSize;
+  readonly purpose: "prefixes" | "everything" | "import" | DocumentSize;
   /** The pass takes as many as fit, in this order. */
   readonly documents: readonly StaleDocument[];
 }
@@ -84,7 +84,7 @@ export class PassPlanner {
     }
     this.#turn = "others";
     const lists = [...this.#prefixes].map(([prefix, through]) => stale.list(prefix, through));
-    return { purpose: "awaited", documents: interleave(lists) };
+    return { purpose: "prefixes", documents: interleave(lists) };
   }
 
   /** Call it after each pass. */
@@ -112,7 +112,7 @@ export class PassPlanner {
   #planRequired(stale: StaleDocuments): Plan | undefined {
     const documents = stale.list("", Math.max(this.#importThrough, this.#awaitedThrough));
     const [oldest] = documents;
-    return oldest && { purpose: oldest.since <= this.#importThrough ? "import" : "awaited", documents };
+    return oldest && { purpose: oldest.since <= this.#importThrough ? "import" : "everything", documents };
   }
 
   /** Small documents go first while they are within the budget. Otherwise the oldest change decides the kind. */

@@ -125,7 +125,7 @@ export class Projector {
     const moved = position.sequence !== before.sequence || position.sweptThrough !== before.sweptThrough;
     if (loaded.size > 0 || moved || before !== this.#table.position) {
       this.#table.transaction(() => {
-        for (const each of loaded.values()) this.#project(each);
+        for (const each of loaded.values()) this.#project(each, purpose);
         this.#table.moveTo(position);
       });
     }
@@ -267,7 +267,7 @@ export class Projector {
     }
   }
 
-  #project(loaded: Loaded): void {
+  #project(loaded: Loaded, purpose: Plan["purpose"]): void {
     const { row, parts } = loaded;
     if (parts === "gone") {
       this.#open.drop(row.id);
@@ -277,14 +277,18 @@ export class Projector {
       this.#table.write(row, parts);
     } else {
       this.#announce(row.id);
-      this.#write(row, this.#read(loaded, parts));
+      this.#write(row, this.#read(loaded, parts, purpose));
       this.#announce(0);
     }
   }
 
-  #read({ row, isIndexed, open }: Loaded, parts: readonly Uint8Array[]): ReadableContent | ProjectionError {
+  #read(
+    { row, isIndexed, open }: Loaded,
+    parts: readonly Uint8Array[],
+    purpose: Plan["purpose"],
+  ): ReadableContent | ProjectionError {
     const bytes = storedBytes(row);
-    const staysOpen = this.#open.isWorthKeeping(row.id, bytes);
+    const staysOpen = this.#open.isWorthKeeping(row.id, bytes, isIndexed && purpose === "everything");
     // Drop it first, so that a document left half-updated by an error is not reused.
     this.#open.drop(row.id);
     try {

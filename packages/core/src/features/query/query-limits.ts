@@ -56,6 +56,8 @@ export const PROJECTED_BODY_LENGTH_MAX = 8 * MIB;
 export const OPEN_BYTES_MIN = 1 * KIB;
 /** A document that is indexed for the first time in a while is cached only if less than this part of the cache is used. */
 export const OPEN_TRIAL_SHARE = 1 / 8;
+/** A cached document that is not indexed for this long makes space for others. */
+export const OPEN_LIFETIME_MS = 300_000;
 /** A record with more stored updates is projected through a Y.Doc, which can be cached. */
 export const DIRECT_UPDATES_MAX = 16;
 /** The heap limit of the projection thread. A document that needs more is recorded as unreadable. */

@@ -210,28 +210,34 @@ describe("the projector", () => {
     expect(await passesAfter("y")).toBe(3);
   });
 
-  it("[QRY36] keeps documents decoded only while the edited ones fit into the cache", async () => {
+  it("[QRY36] keeps documents decoded if the edited ones fit into the cache, or queries wait for all", async () => {
     const data = temporaryFolder();
     const peer = await startPeer({ data, durability: "normal" });
     const handles = await Promise.all(Array.from({ length: 12 }, (_, index) => peer.open(`n${index}`)));
     shrinkCaches(8);
     const { projector } = openProjector(data);
-    const thirdRound = async (count) => {
+    const thirdRound = async (count, plannerOf) => {
       let misses;
       for (const _ of [1, 2, 3]) {
         for (const handle of handles.slice(0, count)) {
           handle.doc.getText("t").insert(0, "x".repeat(2_000));
           await handle.saved();
         }
-        misses = projector.pass(everything()).cacheMisses;
+        misses = projector.pass(plannerOf()).cacheMisses;
       }
       const { size, budget } = readCacheUsage().find(({ name }) => name === "indexed-documents");
       return { misses, decoded: (8 * size) / budget };
     };
-    const tooMany = await thirdRound(12);
+    const onePrefix = () => {
+      const planner = new PassPlanner(new IndexBudget(sharedBudgetMemory()));
+      planner.demand({ prefixes: new Map([["n", Infinity]]), awaitedThrough: 0, offeredThrough: 0, overdueThrough: 0 });
+      return planner;
+    };
+    const tooMany = await thirdRound(12, onePrefix);
     expect(tooMany.misses).toBeGreaterThanOrEqual(11);
     expect(tooMany.decoded).toBeLessThanOrEqual(1);
-    expect(await thirdRound(6)).toMatchObject({ misses: 0 });
+    expect(await thirdRound(6, onePrefix)).toMatchObject({ misses: 0 });
+    expect(await thirdRound(12, everything)).toEqual({ misses: 4, decoded: 8 });
   });
 
   it("[QRY2] a cached document reads the same as a freshly loaded one", async () => {
