@@ -3,10 +3,10 @@ import { randomBytes } from "node:crypto";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { connectControl, exportDocuments } from "@yarrow/core";
-import { afterAll, expect, onTestFinished, test } from "vitest";
-import { startSlowProxy } from "../../bench/src/compare/slow-proxy.ts";
+import { afterAll, expect, test } from "vitest";
 import { Workbench } from "./command.ts";
 import { say } from "./say.ts";
+import { startSlowLine } from "./slow-line.ts";
 
 const BYTES_PER_SECOND = 125_000;
 /** It takes the link about four seconds. */
@@ -48,8 +48,7 @@ async function serve(data, upstream, options) {
   const peers = upstream === undefined ? [] : ["--role", "follower", "--peer", upstream.line.url];
   const common = ["--data", data, "--cluster", "shop", "--listen", "127.0.0.1:0", "--no-discovery"];
   const process = await bench.start(["serve", ...common, ...peers, ...options]);
-  const line = await startSlowProxy(new URL(process.announced.url), BYTES_PER_SECOND);
-  onTestFinished(() => line[Symbol.asyncDispose]());
+  const line = await startSlowLine(process.announced.url, BYTES_PER_SECOND);
   if (upstream !== undefined) await yarrow(data, "wait", "--equal", "--timeout", "2m");
   return { data, process, line };
 }
