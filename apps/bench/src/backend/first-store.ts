@@ -42,8 +42,9 @@ export async function runFirstStore({ documents, latencyMs, progress }: FirstSto
   const startedAt = performance.now();
   const during: Delays[] = [];
   do {
-    progress.say(`${table.size} documents are stored`);
-    during.push(await editNext());
+    const delays = await editNext();
+    during.push(delays);
+    progress.say(`${table.size} documents are stored, and the last edit took ${Math.round(delays.editMs)} ms`);
     assert(performance.now() - startedAt < SCAN_MS_MAX, "the scan has not ended");
   } while (table.size < documents);
   const scanSeconds = Math.round((performance.now() - startedAt) / 1_000);
@@ -71,12 +72,15 @@ async function fill(data: string, names: readonly string[]): Promise<void> {
 
 async function measure(peer: Peer, table: Table, name: string, user: string): Promise<Delays> {
   const options = { format: "text", root: "notes", append: true } as const;
-  const startedAt = performance.now();
-  await Promise.all([table.storeBy(user), peer.write(name, "a", { ...options, principal: user })]);
-  const storedAt = performance.now();
+  const stored = table.storeBy(user);
+  await peer.write(name, "a", { ...options, principal: user });
+  const editedAt = performance.now();
+  await stored;
+  const editMs = performance.now() - editedAt;
   await peer.write(name, "b", options);
+  const flushedAt = performance.now();
   await peer.flush(name, { timeoutMs: SCAN_MS_MAX });
-  return { editMs: storedAt - startedAt, flushMs: performance.now() - storedAt };
+  return { editMs, flushMs: performance.now() - flushedAt };
 }
 
 function rowOf(when: string, delays: readonly Delays[]): (string | number)[] {
