@@ -11,7 +11,7 @@ import { ERASURE_STEP } from "../../../../packages/protocol/src/index.ts";
 import { DELETING_STORE, EMPTY_ANSWER, USERS, createPage, db, openTab, rowOf, usePostgres } from "./database.ts";
 import { startInstances } from "./instances.ts";
 
-const SEEDS = process.env["TEST_SEEDS"]?.split(/\s+/).filter(Boolean).map(Number) ?? [1, 6];
+const SEEDS = process.env["TEST_SEEDS"]?.split(/\s+/).filter(Boolean).map(Number) ?? [1, 3, 6];
 const STEPS = 70;
 const COUNTERS = [
   ["revision FROM", "counter AS revision FROM"],
