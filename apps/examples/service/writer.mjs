@@ -3,6 +3,7 @@ import { createPeer } from "@yarrow/core";
 
 const { DATA = "./writer-data", HOST = "127.0.0.1", PEER_PORT = 4321, PEER_KEY } = process.env;
 
+// The cluster and the key are those of the instances.
 const peer = await createPeer({ data: DATA, cluster: "shop", key: PEER_KEY, listen: `${HOST}:${PEER_PORT}` });
 await peer.consume("mail", ({ name }) => console.log(`mail for ${name}`), { prefix: "orders/" });
 
