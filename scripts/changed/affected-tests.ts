@@ -21,7 +21,7 @@ const GOES_BEYOND_IMPORTS = /import\.meta|process\.cwd|child_process|worker_thre
 const NAMES_PAGES = /\.md["`$]|["`/]docs["`/]|llms\.txt/;
 /** The library's modules that load files without importing them, each with the folder of those files. */
 const LOADED_FOLDERS: Readonly<Record<string, string>> = {
-  "packages/core/src/base/thread-files.ts": "packages/core/src/threads/",
+  "packages/core/src/base/threads/thread-files.ts": "packages/core/src/threads/",
   "packages/core/src/http/console-page.ts": "apps/playground/",
 };
 

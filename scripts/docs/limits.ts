@@ -1,7 +1,7 @@
 /** Generates the reference of the limits that users can meet or set. The other constants are documented in the code. */
-import { cacheBudgetOf } from "../../packages/core/src/base/cache-accounts.ts";
-import { CACHE_KINDS } from "../../packages/core/src/base/cache-kinds.ts";
-import type { CacheKind } from "../../packages/core/src/base/cache-kinds.ts";
+import { cacheBudgetOf } from "../../packages/core/src/base/caches/cache-accounts.ts";
+import { CACHE_KINDS } from "../../packages/core/src/base/caches/cache-kinds.ts";
+import type { CacheKind } from "../../packages/core/src/base/caches/cache-kinds.ts";
 import type { Module, Workspace } from "../tidy/workspace.ts";
 import { COMMON_LIMITS } from "./common-limits.ts";
 import { declarationsOf, findDeclared, membersOf } from "./declared.ts";

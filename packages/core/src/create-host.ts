@@ -4,8 +4,8 @@ import type { PeerOptions } from "./api/options.ts";
 import type { Peer } from "./api/peer.ts";
 import type { SpaceList, SpaceOptions } from "./api/spaces.ts";
 import { hasReplica } from "./backup/restore-target.ts";
-import { withFields } from "./base/log.ts";
-import { createDataFolder } from "./base/private-file.ts";
+import { withFields } from "./base/monitoring/log.ts";
+import { createDataFolder } from "./base/files/private-file.ts";
 import {
   SPACES_LISTED_MAX,
   SPACES_MAX,

@@ -5,10 +5,10 @@
  */
 import type { Fact, Replica } from "@yarrow/replica";
 import type { DemotionStatus } from "./api/status.ts";
-import { sleep } from "./base/background.ts";
-import { overallState } from "./base/demotion-state.ts";
-import type { LogLine } from "./base/log.ts";
-import { performance } from "./base/performance.ts";
+import { sleep } from "./base/time/background.ts";
+import { overallState } from "./base/monitoring/demotion-state.ts";
+import type { LogLine } from "./base/monitoring/log.ts";
+import { performance } from "./base/time/performance.ts";
 import type { NameQueue } from "./engine/name-queue.ts";
 import type { PeerNames } from "./members/peer-names.ts";
 

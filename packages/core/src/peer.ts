@@ -15,7 +15,7 @@ import { LAST_COMPACTION_MS } from "./base/limits.ts";
 import type { Peer, PeerEvents } from "./api/peer.ts";
 import { ProcessFrontend } from "./server/frontend.ts";
 import type { Frontend } from "./server/frontend.ts";
-import { notHandedOver } from "./base/not-handed-over.ts";
+import { notHandedOver } from "./base/errors/not-handed-over.ts";
 import { Arrival } from "./peer-arrival.ts";
 import { Departure } from "./peer-departure.ts";
 import { createBackend } from "./peer-backend.ts";

@@ -1,7 +1,7 @@
 /** Helpers for tests of code that uses the shared caches. */
 import { onTestFinished } from "vitest";
-import { limitCacheEntries } from "../src/base/cache-accounts.ts";
-import { SpaceCaches } from "../src/base/space-caches.ts";
+import { limitCacheEntries } from "../src/base/caches/cache-accounts.ts";
+import { SpaceCaches } from "../src/base/caches/space-caches.ts";
 
 export function openCaches() {
   const caches = new SpaceCaches();

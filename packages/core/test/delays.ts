@@ -1,5 +1,5 @@
 /** A test's control over the pauses and deadlines of one peer. */
-import { DELAYS_OPTION } from "../src/base/delays.ts";
+import { DELAYS_OPTION } from "../src/base/time/delays.ts";
 import { lookUp } from "../src/settling/replicas.ts";
 
 /** Options for `createPeer` that replace some of its delays. */

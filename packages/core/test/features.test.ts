@@ -1,7 +1,7 @@
 /** What the document features share: the task runner and the lock per name. */
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { NameLocks } from "../src/base/name-locks.ts";
+import { NameLocks } from "../src/base/concurrency/name-locks.ts";
 import { startPeer } from "./peers.ts";
 
 const textOf = async (peer, name) => (await peer.read(name, { format: "text" })).content;

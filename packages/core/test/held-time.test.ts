@@ -1,7 +1,7 @@
 /** A peer in a program's tests that hold the time. */
 import { performance } from "node:perf_hooks";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { sleep } from "../src/base/background.ts";
+import { sleep } from "../src/base/time/background.ts";
 import { startPeer } from "./peers.ts";
 
 it.each(["before", "after"])("[API8] a peer that is opened %s time stands still goes on saving", async (when) => {

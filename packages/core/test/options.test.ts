@@ -1,7 +1,7 @@
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-import { isLoopback } from "../src/base/host-port.ts";
-import { hashClusterName } from "../src/base/cluster-name.ts";
+import { isLoopback } from "../src/base/network/host-port.ts";
+import { hashClusterName } from "../src/base/text/cluster-name.ts";
 import { checkOptions } from "../src/options.ts";
 
 describe("checkOptions", () => {

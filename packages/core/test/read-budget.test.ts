@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from "vitest";
-import { ReadBudget } from "../src/base/read-budget.ts";
+import { ReadBudget } from "../src/base/memory/read-budget.ts";
 import { startPeer } from "./peers.ts";
 import { put } from "./spaces/hosts.ts";
 

@@ -3,7 +3,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { afterAll, expect, test } from "vitest";
-import { CONNECTIONS_PER_TURN_MAX, inTurn } from "../src/base/turns.ts";
+import { CONNECTIONS_PER_TURN_MAX, inTurn } from "../src/base/concurrency/turns.ts";
 import { connectSynced } from "./stock-client.ts";
 import { startPeer, temporaryFolder, until } from "./peers.ts";
 
@@ -38,7 +38,7 @@ test("[HOST1] each connection of a burst keeps its own context", async () => {
 test("[HOST1] the request during which the package is loaded is forgotten too", async () => {
   const program = `const context = new (require("node:async_hooks").AsyncLocalStorage)();
     context.run("first request", () => {
-      const { withoutContext } = require("../src/base/background.ts");
+      const { withoutContext } = require("../src/base/time/background.ts");
       withoutContext(() => context.enterWith("a handler"));
       console.log(JSON.stringify([withoutContext(() => context.getStore()), context.getStore()]));
     });`;

@@ -1,7 +1,7 @@
 /** What a peer without a `log` option says. */
 import { expect, it, vi } from "vitest";
-import { Problems } from "../src/base/problems.ts";
-import { logAsWarnings } from "../src/base/warnings.ts";
+import { Problems } from "../src/base/monitoring/problems.ts";
+import { logAsWarnings } from "../src/base/monitoring/warnings.ts";
 import { startPeer, until } from "./peers.ts";
 
 function catchWarnings() {

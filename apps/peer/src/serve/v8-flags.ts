@@ -30,7 +30,7 @@ const FLAGS = [
   // By default a function is called 3,000 times before TurboFan optimizes it, and 400 times before Maglev does.
   `--invocation-count-for-turbofan=${TURBOFAN_CALLS}`,
   "--invocation-count-for-maglev=100",
-  // Each thread collects garbage itself after a longer idle period instead; see `base/idle-gc.ts` in the core.
+  // Each thread collects garbage itself after a longer idle period instead; see `base/memory/idle-gc.ts` in the core.
   "--expose-gc",
 ];
 

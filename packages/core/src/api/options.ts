@@ -8,8 +8,8 @@ import type { BackupSchedule } from "./backup.ts";
 import type { Authorize, UserLimitOptions } from "./auth.ts";
 import type { Load, Store } from "./load.ts";
 import type { SpaceList } from "./spaces.ts";
-import type { LogLine } from "../base/log.ts";
-import type { Problem } from "../base/problems.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
+import type { Problem } from "../base/monitoring/problems.ts";
 import type { WriteRules } from "./validate.ts";
 
 /** The conditions that an edit must meet before it is acknowledged to its author. */

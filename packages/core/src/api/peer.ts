@@ -22,7 +22,7 @@ import type {
   SeedOptions,
 } from "./documents.ts";
 import type { BackupOptions, BackupManifest } from "./backup.ts";
-import type { Counters } from "../base/counters.ts";
+import type { Counters } from "../base/monitoring/counters.ts";
 import type { QueryParams, QueryOptions, QueryResult } from "./query.ts";
 import type { CopyMethods } from "./copy.ts";
 import type { TransferMethods } from "./transfer.ts";

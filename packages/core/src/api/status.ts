@@ -15,7 +15,7 @@ import type { BackupStatus } from "./backup.ts";
 import type { ConsumerStatus } from "./consumers.ts";
 import type { QueryStatus } from "./query.ts";
 import type { SpaceStatus } from "./spaces.ts";
-import type { Problem } from "../base/problems.ts";
+import type { Problem } from "../base/monitoring/problems.ts";
 
 /** The status of a peer. `status --json` and `GET /status` have the same keys, with null for undefined. */
 export interface PeerStatus {

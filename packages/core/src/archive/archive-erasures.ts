@@ -2,7 +2,7 @@
  * The queue of erasures that a peer still has to apply to its archive. Each erasure runs twice, because during the
  * first pass another peer may be merging the erased content into a new object, or may upload it a moment later.
  */
-import { Cache } from "../base/cache.ts";
+import { Cache } from "../base/caches/cache.ts";
 import type { ArchiveRow } from "./archive-row.ts";
 import { lastErasure } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";

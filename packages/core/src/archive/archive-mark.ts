@@ -9,7 +9,7 @@ import path from "node:path";
 import type { DocumentKey } from "@yarrow/protocol";
 import type { ArrivalSequence, BootRow } from "@yarrow/replica";
 import type { ArchiveErasure } from "./archive-erasures.ts";
-import { replaceFile } from "../base/private-file.ts";
+import { replaceFile } from "../base/files/private-file.ts";
 
 const FILE = "archive.json";
 

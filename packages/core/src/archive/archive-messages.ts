@@ -1,7 +1,7 @@
 /** Messages between a peer and the archive thread. */
 import type { ArchiveOptions } from "../api/archive.ts";
 import type { ThreadFailure } from "../backup/run-backup.ts";
-import type { ArchiveDelays } from "../base/delays.ts";
+import type { ArchiveDelays } from "../base/time/delays.ts";
 import type { ProbedArchive } from "./open-archive.ts";
 
 export type ArchiveReport =

@@ -1,9 +1,9 @@
 /** Reads archive objects with range requests, and caches their indexes. Objects are immutable, except for erasures. */
 import { isDeepStrictEqual } from "node:util";
 import type { DocumentKey } from "@yarrow/protocol";
-import { CACHE_KINDS } from "../base/cache-kinds.ts";
-import { Cache } from "../base/cache.ts";
-import type { SpaceCaches } from "../base/space-caches.ts";
+import { CACHE_KINDS } from "../base/caches/cache-kinds.ts";
+import { Cache } from "../base/caches/cache.ts";
+import type { SpaceCaches } from "../base/caches/space-caches.ts";
 import { likelyEndBytes, readBlock, readIndex } from "./archive-object.ts";
 import type { Block, ObjectIndex, PackedRows } from "./archive-object.ts";
 import type { ArchiveRow } from "./archive-row.ts";

@@ -9,7 +9,7 @@
  * 3. A manifest is deleted only after the one that includes it has been written.
  */
 import type { ClusterId } from "@yarrow/protocol";
-import { performance } from "../base/performance.ts";
+import { performance } from "../base/time/performance.ts";
 import { encodeObject } from "./archive-object.ts";
 import { takeInventory } from "./find-missing.ts";
 import type { Inventory, MissingObject } from "./find-missing.ts";

@@ -1,9 +1,9 @@
 /**
  * A deduplication index of the rows that other peers archived recently. A row that it misses is merely stored twice.
  */
-import { CACHE_KINDS } from "../base/cache-kinds.ts";
-import { Cache } from "../base/cache.ts";
-import type { SpaceCaches } from "../base/space-caches.ts";
+import { CACHE_KINDS } from "../base/caches/cache-kinds.ts";
+import { Cache } from "../base/caches/cache.ts";
+import type { SpaceCaches } from "../base/caches/space-caches.ts";
 import { digestOf } from "./archive-row.ts";
 import type { ArchiveRow } from "./archive-row.ts";
 import type { ArchiveReader } from "./archive-reader.ts";

@@ -7,7 +7,7 @@ import type { ClusterId, Incarnation } from "@yarrow/protocol";
 import { MERGED_LIMITS, endingOf, mergeUpdates, readSeen, scanUpdate, separateWaiting } from "@yarrow/replica";
 import { contributionOf, deletionsAfterMove, wasMoved } from "@yarrow/replica";
 import type { EndedState } from "@yarrow/replica";
-import { forEachConcurrently } from "../base/concurrently.ts";
+import { forEachConcurrently } from "../base/concurrency/concurrently.ts";
 import type { ArchiveReader } from "./archive-reader.ts";
 import type { ArchiveRow } from "./archive-row.ts";
 import { readBase } from "./contents.ts";

@@ -20,7 +20,7 @@ import { openArchive } from "./open-archive.ts";
 import type { ObjectStore } from "./object-store/object-store.ts";
 import { eraOf, familyOf, parseCompanion } from "../companions/names.ts";
 import { keyBefore, readDocuments } from "./read-archive.ts";
-import { forEachConcurrently } from "../base/concurrently.ts";
+import { forEachConcurrently } from "../base/concurrency/concurrently.ts";
 
 /**
  * Erases a deleted document from an archive, and resolves to the number of objects that contained it. If peers are

@@ -4,7 +4,7 @@
  * loses nothing.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { Slots } from "../base/shared-slots.ts";
+import { Slots } from "../base/concurrency/shared-slots.ts";
 import { ArchiveReader } from "./archive-reader.ts";
 import { listContents, sourcesAt } from "./contents.ts";
 import type { Contents } from "./contents.ts";

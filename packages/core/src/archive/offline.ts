@@ -4,7 +4,7 @@ import type { ClusterId } from "@yarrow/protocol";
 import { compareNames, isReservedName } from "@yarrow/replica";
 import { runInBackupThread } from "../backup/run-backup.ts";
 import type { BackupWatch } from "../backup/run-backup.ts";
-import { hashClusterName } from "../base/cluster-name.ts";
+import { hashClusterName } from "../base/text/cluster-name.ts";
 import type { PastDocumentInfo } from "../api/history.ts";
 import { listNames } from "../scopes/combine.ts";
 import { spaceArchiveUrl, spaceNameProblem, spaceOf, UNLISTED } from "../scopes/space-name.ts";

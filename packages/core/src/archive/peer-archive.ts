@@ -3,17 +3,17 @@
  * into status, log lines and problems. The peer never waits for an upload.
  */
 import type { Store } from "@yarrow/replica";
-import { sleep } from "../base/background.ts";
-import type { Delays } from "../base/delays.ts";
-import { messageOf } from "../base/error-message.ts";
-import type { Problems } from "../base/problems.ts";
-import { unlessAborted } from "../base/unless-aborted.ts";
-import type { LogLine } from "../base/log.ts";
-import { joinThread } from "../base/shared-thread.ts";
-import type { Tenancy } from "../base/shared-thread.ts";
-import { startThread } from "../base/start-thread.ts";
-import type { Authorities } from "../base/trusted-authorities.ts";
-import type { Deadline, Scheduler } from "../base/scheduler.ts";
+import { sleep } from "../base/time/background.ts";
+import type { Delays } from "../base/time/delays.ts";
+import { messageOf } from "../base/errors/error-message.ts";
+import type { Problems } from "../base/monitoring/problems.ts";
+import { unlessAborted } from "../base/concurrency/unless-aborted.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
+import { joinThread } from "../base/threads/shared-thread.ts";
+import type { Tenancy } from "../base/threads/shared-thread.ts";
+import { startThread } from "../base/threads/start-thread.ts";
+import type { Authorities } from "../base/network/trusted-authorities.ts";
+import type { Deadline, Scheduler } from "../base/time/scheduler.ts";
 import type { ArchiveOptions, ArchiveStatus } from "../api/archive.ts";
 import { reserveArchiveSyncs } from "../store/sync-pool.ts";
 import type { ArchiveCommand, ArchiveReport, ArchiveSetup, ArchiveState, ProbeReport } from "./archive-messages.ts";

@@ -3,7 +3,7 @@ import type { DocumentKey } from "@yarrow/protocol";
 import type { ArchiveReader, KeyRange } from "./archive-reader.ts";
 import type { ArchiveRow } from "./archive-row.ts";
 import type { Run } from "./contents.ts";
-import { forEachConcurrently } from "../base/concurrently.ts";
+import { forEachConcurrently } from "../base/concurrency/concurrently.ts";
 
 export interface ArchivedDocument {
   readonly key: DocumentKey;

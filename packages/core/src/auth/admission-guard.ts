@@ -1,6 +1,6 @@
 /** Applies the admission policy and the origin check to client requests, before they are authenticated. */
-import { isLoopback } from "../base/host-port.ts";
-import type { LogLine } from "../base/log.ts";
+import { isLoopback } from "../base/network/host-port.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
 import { admit } from "./admission.ts";
 import type { AdmissionSettings, Connection, Visitor } from "./admission.ts";
 import { cameThroughProxy } from "./origins.ts";

@@ -6,11 +6,11 @@
  * its own function finds the peer through the `request` of the first question that is passed on to it.
  */
 import type { AskingRequest, Authorize } from "../api/auth.ts";
-import type { Counters } from "../base/counters.ts";
-import type { LogLine } from "../base/log.ts";
-import { HookHealth } from "../base/hook-health.ts";
-import type { Problems } from "../base/problems.ts";
-import type { Authorities } from "../base/trusted-authorities.ts";
+import type { Counters } from "../base/monitoring/counters.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
+import { HookHealth } from "../base/monitoring/hook-health.ts";
+import type { Problems } from "../base/monitoring/problems.ts";
+import type { Authorities } from "../base/network/trusted-authorities.ts";
 import type { Credential, GrantFilter, RevocationList, Subject } from "./revocation-list.ts";
 import { isRevoking } from "./revoker.ts";
 

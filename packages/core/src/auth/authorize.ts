@@ -7,9 +7,9 @@
  *    redacted.
  */
 import { PRINCIPAL_BYTES_MAX } from "@yarrow/protocol";
-import { HookErrors } from "../base/hook-errors.ts";
+import { HookErrors } from "../base/monitoring/hook-errors.ts";
 import { AUTHORIZE_RUNNING_MAX, AUTHORIZE_TIMEOUT_MS, AUTHORIZE_WAITING_MAX } from "../base/limits.ts";
-import type { LogLine } from "../base/log.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
 import type { Access, AskingRequest, AuthorizeGrant, AuthorizeRefusal, Authorize } from "../api/auth.ts";
 import { AuthHost } from "./auth-host.ts";
 import type { AuthHostParts, AuthPolicy } from "./auth-host.ts";

@@ -2,7 +2,7 @@
  * Tells an application's refusal of a user from a 401 or 403 that never reached its handler. The content type cannot
  * decide that, because Flask's `abort(403)` and Django's `PermissionDenied` also produce HTML.
  */
-import { readResponse } from "../base/signed-request.ts";
+import { readResponse } from "../base/network/signed-request.ts";
 
 /** Django's page for a failed CSRF check has about 3 KiB in debug mode. */
 const PAGE_BYTES_MAX = 64 * 1024;

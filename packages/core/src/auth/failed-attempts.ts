@@ -3,10 +3,10 @@
  * rejected before its token is examined. Only failures count, because many users may share one address.
  */
 import { isIPv6 } from "node:net";
-import type { Counters } from "../base/counters.ts";
+import type { Counters } from "../base/monitoring/counters.ts";
 import { SIGN_IN_FAILURES_MAX } from "../base/limits.ts";
-import type { LogLine } from "../base/log.ts";
-import { RateLimiter } from "../base/rate-limiter.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
+import { RateLimiter } from "../base/concurrency/rate-limiter.ts";
 import type { Refused } from "./authorize.ts";
 
 export const TOO_MANY_ATTEMPTS = "too many failed authentication attempts from this address; try again later";

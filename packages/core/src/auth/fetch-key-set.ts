@@ -1,7 +1,7 @@
 /** Downloads an identity provider's JSON Web Key Set (RFC 7517), directly or through OpenID Connect discovery. */
 import type { JWK } from "jose";
-import { isLoopback } from "../base/host-port.ts";
-import type { Authorities } from "../base/trusted-authorities.ts";
+import { isLoopback } from "../base/network/host-port.ts";
+import type { Authorities } from "../base/network/trusted-authorities.ts";
 
 export interface KeySetSource {
   readonly issuer: string;

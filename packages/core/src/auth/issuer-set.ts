@@ -3,10 +3,10 @@
  * reloaded. Whenever that may take access away, every attached peer rechecks its open sessions.
  */
 import { YarrowError } from "@yarrow/protocol";
-import { messageOf } from "../base/error-message.ts";
-import type { LogLine } from "../base/log.ts";
-import { defaultAuthorities } from "../base/trusted-authorities.ts";
-import { followFiles } from "../base/watch-files.ts";
+import { messageOf } from "../base/errors/error-message.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
+import { defaultAuthorities } from "../base/network/trusted-authorities.ts";
+import { followFiles } from "../base/files/watch-files.ts";
 import type { AuthHost, AuthService } from "./auth-host.ts";
 import type { KeySetSource } from "./fetch-key-set.ts";
 import { createIssuer } from "./issuers.ts";

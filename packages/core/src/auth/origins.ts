@@ -16,9 +16,9 @@
 import type { IncomingHttpHeaders } from "node:http";
 import type { TLSSocket } from "node:tls";
 import type { AskingRequest } from "../api/auth.ts";
-import { Cache } from "../base/cache.ts";
-import { isLoopback } from "../base/host-port.ts";
-import type { LogLine } from "../base/log.ts";
+import { Cache } from "../base/caches/cache.ts";
+import { isLoopback } from "../base/network/host-port.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
 
 export interface OriginPolicy {
   /** The operator's list in normalised form, where "*" means any origin. Undefined if no list was given. */

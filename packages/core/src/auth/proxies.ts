@@ -5,7 +5,7 @@
 import { isIP } from "node:net";
 import { YarrowError } from "@yarrow/protocol";
 import proxyaddr from "proxy-addr";
-import { messageOf } from "../base/error-message.ts";
+import { messageOf } from "../base/errors/error-message.ts";
 import type { Visitor } from "./admission.ts";
 
 export class Proxies {

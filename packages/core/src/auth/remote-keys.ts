@@ -14,10 +14,10 @@ import { createHash } from "node:crypto";
 import fs from "node:fs";
 import path from "node:path";
 import type { JWK, JWTVerifyGetKey } from "jose";
-import { messageOf } from "../base/error-message.ts";
-import { performance } from "../base/performance.ts";
-import { replaceFile } from "../base/private-file.ts";
-import type { Authorities } from "../base/trusted-authorities.ts";
+import { messageOf } from "../base/errors/error-message.ts";
+import { performance } from "../base/time/performance.ts";
+import { replaceFile } from "../base/files/private-file.ts";
+import type { Authorities } from "../base/network/trusted-authorities.ts";
 import { fetchKeySet, keysIn } from "./fetch-key-set.ts";
 import type { KeySetSource } from "./fetch-key-set.ts";
 

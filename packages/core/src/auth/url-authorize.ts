@@ -18,9 +18,9 @@ import type {
   AuthorizeQuestion,
   AuthorizeUrlOptions,
 } from "../api/auth.ts";
-import { Cache } from "../base/cache.ts";
+import { Cache } from "../base/caches/cache.ts";
 import { AUTHORIZE_RUNNING_MAX, AUTHORIZE_TIMEOUT_MS, AUTHORIZE_WAITING_MAX } from "../base/limits.ts";
-import { Slots } from "../base/shared-slots.ts";
+import { Slots } from "../base/concurrency/shared-slots.ts";
 import {
   NetworkError,
   checkEndpoint,
@@ -28,9 +28,9 @@ import {
   discardResponse,
   postSigned,
   readResponse,
-} from "../base/signed-request.ts";
-import type { SignedEndpoint } from "../base/signed-request.ts";
-import { defaultAuthorities } from "../base/trusted-authorities.ts";
+} from "../base/network/signed-request.ts";
+import type { SignedEndpoint } from "../base/network/signed-request.ts";
+import { defaultAuthorities } from "../base/network/trusted-authorities.ts";
 import { hostOf, registerService } from "./auth-host.ts";
 import type { AuthHost, AuthService } from "./auth-host.ts";
 import { AUTHORIZE_UNAVAILABLE, readGrant, restrictionsOf } from "./authorize.ts";

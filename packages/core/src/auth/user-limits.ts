@@ -2,10 +2,10 @@
  * Per-user rate limits and quotas, which contain the damage from a runaway page or a stolen token. Each peer counts
  * separately, in memory.
  */
-import { Cache } from "../base/cache.ts";
-import type { Counters } from "../base/counters.ts";
+import { Cache } from "../base/caches/cache.ts";
+import type { Counters } from "../base/monitoring/counters.ts";
 import { USER_BYTES_MAX, USER_DOCUMENTS_MAX, USER_SESSIONS_MAX } from "../base/limits.ts";
-import { RateLimiter } from "../base/rate-limiter.ts";
+import { RateLimiter } from "../base/concurrency/rate-limiter.ts";
 import type { Grant } from "./authorize.ts";
 import type { UserLimitOptions } from "../api/auth.ts";
 

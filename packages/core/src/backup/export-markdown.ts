@@ -2,7 +2,7 @@
 import { renderFile, renderTextFile } from "@yarrow/content/algorithms";
 import type { MarkdownFile } from "@yarrow/content/algorithms";
 import { loadDoc } from "@yarrow/replica/content";
-import { messageOf } from "../base/error-message.ts";
+import { messageOf } from "../base/errors/error-message.ts";
 import { exportWithFileCounts } from "./export-documents.ts";
 import type { ExportOptions } from "./export-documents.ts";
 

@@ -7,9 +7,9 @@ import fs from "node:fs";
 import { mkdir, open, stat } from "node:fs/promises";
 import path from "node:path";
 import { YarrowError } from "@yarrow/protocol";
-import { removeAsync, removeSync, renameAsync } from "../base/held-files.ts";
-import { messageOf } from "../base/error-message.ts";
-import { syncFolder } from "../base/private-file.ts";
+import { removeAsync, removeSync, renameAsync } from "../base/files/held-files.ts";
+import { messageOf } from "../base/errors/error-message.ts";
+import { syncFolder } from "../base/files/private-file.ts";
 import { assertNew } from "./assert-new.ts";
 import type { BackupProgress } from "../api/backup.ts";
 

@@ -1,7 +1,7 @@
 /** The public API for verifying and restoring backups without a running peer. The work runs in a worker thread. */
 import { isDate } from "node:util/types";
 import { YarrowError } from "@yarrow/protocol";
-import { hashClusterName } from "../base/cluster-name.ts";
+import { hashClusterName } from "../base/text/cluster-name.ts";
 import type { BackupManifest } from "../api/backup.ts";
 import type { RestoredBackup } from "./restore-backup.ts";
 import type { RestoredPast } from "./restore-past.ts";

@@ -1,7 +1,7 @@
 /** Progress reporting, cancellation and throttling for jobs in the backup thread. */
 import { YarrowError } from "@yarrow/protocol";
 import type { BackupProgress } from "../api/backup.ts";
-import { performance } from "../base/performance.ts";
+import { performance } from "../base/time/performance.ts";
 
 /** The minimum time between reports: often enough for a progress bar, and cheap. */
 const REPORT_INTERVAL_MS = 100;

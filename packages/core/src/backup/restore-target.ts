@@ -15,14 +15,14 @@ import fs from "node:fs";
 import path from "node:path";
 import { YarrowError } from "@yarrow/protocol";
 
-import { removeSync, renameSync } from "../base/held-files.ts";
+import { removeSync, renameSync } from "../base/files/held-files.ts";
 import { SPACES_FOLDER } from "../scopes/space-name.ts";
 import { FREE_BYTES_MIN, readFreeBytes } from "../store/boot-check.ts";
 import { clearMarks } from "../store/damage-mark.ts";
 import { DATABASE_FILE, isHalfRestored, LOCK_FILE, RESTORING } from "../store/database-file.ts";
 import { lockFolders } from "../store/lock.ts";
 import type { FolderLock } from "../store/lock.ts";
-import { createPrivateFolder, giveToOwner, syncFolder, createDataFolder } from "../base/private-file.ts";
+import { createPrivateFolder, giveToOwner, syncFolder, createDataFolder } from "../base/files/private-file.ts";
 
 /**
  * Entries that an empty folder may contain. ext4 creates the first on every volume, and a killed restore leaves the

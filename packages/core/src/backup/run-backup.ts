@@ -4,12 +4,12 @@
  */
 import { YarrowError } from "@yarrow/protocol";
 import type { YarrowErrorCode } from "@yarrow/protocol";
-import { SavedContext } from "../base/background.ts";
-import { messageOf } from "../base/error-message.ts";
-import { checkThreads } from "../base/check-threads.ts";
+import { SavedContext } from "../base/time/background.ts";
+import { messageOf } from "../base/errors/error-message.ts";
+import { checkThreads } from "../base/threads/check-threads.ts";
 import { BACKUP_LONG_MS, BACKUPS_AT_ONCE_MAX } from "../base/limits.ts";
-import { Slots } from "../base/shared-slots.ts";
-import { startThread } from "../base/start-thread.ts";
+import { Slots } from "../base/concurrency/shared-slots.ts";
+import { startThread } from "../base/threads/start-thread.ts";
 import type { BackupManifest, BackupProgress } from "../api/backup.ts";
 import type { RestoreBackup, RestoredBackup } from "./restore-backup.ts";
 import type { RestorePast, RestoredPast } from "./restore-past.ts";

@@ -17,12 +17,12 @@ import fs from "node:fs";
 import path from "node:path";
 import type { PeerId } from "@yarrow/protocol";
 import { YarrowError } from "@yarrow/protocol";
-import { nextTurn } from "../base/background.ts";
-import { removeSync } from "../base/held-files.ts";
-import { messageOf } from "../base/error-message.ts";
+import { nextTurn } from "../base/time/background.ts";
+import { removeSync } from "../base/files/held-files.ts";
+import { messageOf } from "../base/errors/error-message.ts";
 import { TIMER_MS_MAX } from "../engine/loop.ts";
-import type { Problems } from "../base/problems.ts";
-import { createPrivateFolder } from "../base/private-file.ts";
+import type { Problems } from "../base/monitoring/problems.ts";
+import { createPrivateFolder } from "../base/files/private-file.ts";
 import type { Backups } from "./backups.ts";
 import type { BackupSchedule } from "../api/backup.ts";
 

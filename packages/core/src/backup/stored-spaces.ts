@@ -5,7 +5,7 @@
 import fs from "node:fs";
 import path from "node:path";
 import { YarrowError } from "@yarrow/protocol";
-import { usablePath } from "../base/windows-path.ts";
+import { usablePath } from "../base/files/windows-path.ts";
 import { SPACES_FOLDER, spaceFolder, spaceNameProblem, UNLISTED } from "../scopes/space-name.ts";
 import { DATABASE_FILE } from "../store/database-file.ts";
 

@@ -1,10 +1,10 @@
 /** Asks the configured peers for a database transfer, one after another, until one makes an offer. */
 import { isIP } from "node:net";
 import type { ClusterId } from "@yarrow/protocol";
-import type { Delays } from "../base/delays.ts";
-import { messageOf } from "../base/error-message.ts";
-import { Problems } from "../base/problems.ts";
-import type { Authorities } from "../base/trusted-authorities.ts";
+import type { Delays } from "../base/time/delays.ts";
+import { messageOf } from "../base/errors/error-message.ts";
+import { Problems } from "../base/monitoring/problems.ts";
+import type { Authorities } from "../base/network/trusted-authorities.ts";
 import { Attempt } from "../links/attempt.ts";
 import type { DialFailure } from "../links/dial-failure.ts";
 import { LinkGuard } from "../links/link-guard.ts";

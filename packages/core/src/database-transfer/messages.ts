@@ -1,7 +1,7 @@
 /** The wire format of a database transfer. docs/PROTOCOL.md specifies it. */
 import type { IncomingMessage } from "node:http";
 import type { ClusterId } from "@yarrow/protocol";
-import { targetOf } from "../base/http-messages.ts";
+import { targetOf } from "../base/network/http-messages.ts";
 import { PROJECTION_FILE } from "../features/query/projection-schema.ts";
 import { DATABASE_FILE } from "../store/database-file.ts";
 

@@ -1,6 +1,6 @@
 /** The folder inside the data folder in which both sides keep the files of a transfer. No peer ever runs on it. */
 import path from "node:path";
-import { removeSync } from "../base/held-files.ts";
+import { removeSync } from "../base/files/held-files.ts";
 
 export function stagingFolder(folder: string): string {
   return path.join(folder, "database-transfer");

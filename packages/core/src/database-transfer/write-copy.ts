@@ -6,7 +6,7 @@ import path from "node:path";
 import Database from "better-sqlite3";
 import type { Report } from "../backup/progress.ts";
 import { openAtRest } from "../backup/read-database.ts";
-import { createPrivateFile } from "../base/private-file.ts";
+import { createPrivateFile } from "../base/files/private-file.ts";
 import { DATABASE_FILE, databaseFile } from "../store/database-file.ts";
 import { syncSnapshot } from "../store/sync-file.ts";
 import { LAST_SEQUENCE } from "../store/totals.ts";

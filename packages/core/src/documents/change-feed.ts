@@ -7,7 +7,7 @@
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import { isReservedName } from "@yarrow/replica";
 import type { ArrivalRow, ArrivalSequence, BootRow, LogSegment, Store } from "@yarrow/replica";
-import { nextTurn } from "../base/background.ts";
+import { nextTurn } from "../base/time/background.ts";
 import { FEED_PAGE_ROWS } from "../base/limits.ts";
 import { ServedNames } from "../scopes/served-names.ts";
 import type { Change, ChangesOptions } from "../api/documents.ts";

@@ -6,7 +6,7 @@
  * 2. A batch is sent when it is full or has stopped growing, and after the live edits that have arrived meanwhile.
  */
 import type { Created, Creation, NewDocument } from "@yarrow/replica";
-import { nextTurn } from "../base/background.ts";
+import { nextTurn } from "../base/time/background.ts";
 import type { HandleHost } from "./document-handle.ts";
 
 /** The documents of one batch, and the bytes of their edits. Higher: less processor time, but live edits wait longer. */

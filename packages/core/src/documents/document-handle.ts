@@ -30,7 +30,7 @@ import type { Awareness } from "y-protocols/awareness";
 import { randomClientId } from "./client-id.ts";
 import { evictedError } from "./evicted.ts";
 import { EditAccount } from "./edit-account.ts";
-import { clearTimeout, setTimeout } from "../base/background.ts";
+import { clearTimeout, setTimeout } from "../base/time/background.ts";
 import { COPIES_TIMEOUT_MS, REATTACH_MAX_MS, REATTACH_MIN_MS } from "../base/limits.ts";
 import { HandleAwareness } from "./handle-awareness.ts";
 import type { AwarenessHost } from "./handle-awareness.ts";

@@ -1,7 +1,7 @@
 /** Converts the replica's eviction of a subscriber, or its refusal of a write, into the error that the caller sees. */
 import { YarrowError } from "@yarrow/protocol";
 import type { Evict } from "@yarrow/replica";
-import { TOMBSTONE_HINT } from "../base/tombstone-hint.ts";
+import { TOMBSTONE_HINT } from "../base/errors/tombstone-hint.ts";
 
 /** A rule of the `validate` option has refused the write. */
 export class WriteRefusedError extends YarrowError {

@@ -8,7 +8,7 @@
 import { awarenessMessage, awarenessOf, stateVectorMessage } from "@yarrow/relay";
 import { Awareness, applyAwarenessUpdate, encodeAwarenessUpdate, removeAwarenessStates } from "y-protocols/awareness";
 import * as Y from "yjs";
-import { clearTimeout, setTimeout } from "../base/background.ts";
+import { clearTimeout, setTimeout } from "../base/time/background.ts";
 import type { VirtualSession } from "../sessions/session-sockets.ts";
 
 /** The delay before reconnecting after the peer has closed the session. */

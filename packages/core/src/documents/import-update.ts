@@ -7,7 +7,7 @@ import { YarrowError } from "@yarrow/protocol";
 import { MERGED_LIMITS, checkName, encodeStateVector, scanUpdate } from "@yarrow/replica";
 import type { Sender } from "@yarrow/replica";
 import type { Writer } from "./writer.ts";
-import { messageOf } from "../base/error-message.ts";
+import { messageOf } from "../base/errors/error-message.ts";
 import type { WorkerPool } from "../engine/worker-pool.ts";
 import { asEncodingV1 } from "./convert-update.ts";
 import type { Acting } from "./actor.ts";

@@ -12,8 +12,8 @@ import { randomInt } from "node:crypto";
 import type { OwnIds } from "@yarrow/content/algorithms";
 import { YarrowError } from "@yarrow/protocol";
 import * as Y from "yjs";
-import type { Cache } from "../base/cache.ts";
-import type { SpaceCaches } from "../base/space-caches.ts";
+import type { Cache } from "../base/caches/cache.ts";
+import type { SpaceCaches } from "../base/caches/space-caches.ts";
 import { randomClientId } from "./client-id.ts";
 
 /** For each client id, the clock after its last edit. */

@@ -1,6 +1,6 @@
 /** The roots of a document on their way from a worker thread to a caller or a reply. */
 import type { RootContent } from "../api/documents.ts";
-import { jsonObject, jsonOf, pack, unpack } from "../base/packed-json.ts";
+import { jsonObject, jsonOf, pack, unpack } from "../base/threads/packed-json.ts";
 import type { PackedRoot, PackedRoots } from "../engine/aspects.ts";
 
 export function packRoots(roots: Readonly<Record<string, RootContent>>): PackedRoots {

@@ -10,7 +10,7 @@ import { YarrowError, isAlive } from "@yarrow/protocol";
 import { Inspector, awaitsRefill, isLost, loadDoc, mergeUpdates, readStored, readUpdates } from "@yarrow/replica";
 import type { ArrivalSequence, DocumentRow, InspectedDocument, Replica, ReplicaDocument, Store } from "@yarrow/replica";
 import type * as Y from "yjs";
-import { reads } from "../base/read-budget.ts";
+import { reads } from "../base/memory/read-budget.ts";
 import { noteDamaged } from "../store/found-damage.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 

@@ -1,6 +1,6 @@
 /** What a read can ask a worker thread for. `documents/describe.ts` computes it. */
 import type { RootContent } from "../api/documents.ts";
-import type { Packed } from "../base/packed-json.ts";
+import type { Packed } from "../base/threads/packed-json.ts";
 
 export interface Aspects {
   /** 64 hex digits. */

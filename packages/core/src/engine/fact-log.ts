@@ -1,9 +1,9 @@
 /** Turns the engine's facts into log lines: chooses the level and message, and suppresses repetitions. */
 import type { PeerId } from "@yarrow/protocol";
 import type { Fact } from "@yarrow/replica";
-import { Cache } from "../base/cache.ts";
+import { Cache } from "../base/caches/cache.ts";
 import { adviceFor } from "../links/link-advice.ts";
-import type { LogLine } from "../base/log.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
 
 /** Rejected peers keep retrying, so the same rejection is logged above debug level only once in this period. */
 const REFUSED_AGAIN_MS = 60 * 60_000;

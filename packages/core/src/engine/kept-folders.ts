@@ -8,10 +8,10 @@
  * 3. Without room, the folder that was used last gives way. If the oldest did, spaces that are read in turn would never
  *    find their connection. Unused connections expire instead.
  */
-import type { Child } from "../base/child.ts";
-import { FileLimit } from "../base/file-limit.ts";
+import type { Child } from "../base/threads/child.ts";
+import { FileLimit } from "../base/files/file-limit.ts";
 import { KEPT_CONNECTIONS_MAX, KEPT_CONNECTION_IDLE_MS } from "../base/limits.ts";
-import { budgetOf } from "../base/memory-budget.ts";
+import { budgetOf } from "../base/memory/memory-budget.ts";
 import type { CloseFolder } from "./jobs.ts";
 
 /** A connection has two descriptors, so together they take an eighth of the open file limit at most. */

@@ -22,9 +22,9 @@
 import type { Effect, Event } from "@yarrow/replica";
 import { StepPacer, holdUntilSynced } from "@yarrow/relay";
 import type { AwarenessStep, SessionEffect, SessionEvent } from "@yarrow/relay";
-import { clearImmediate, clearTimeout, setImmediate, setTimeout, withoutContext } from "../base/background.ts";
+import { clearImmediate, clearTimeout, setImmediate, setTimeout, withoutContext } from "../base/time/background.ts";
 import { BACKLOG_BYTES_MAX, STEP_UPDATE_BYTES } from "../base/limits.ts";
-import { idleMs, performance } from "../base/performance.ts";
+import { idleMs, performance } from "../base/time/performance.ts";
 import type { SyncSchedule } from "../store/sync-schedule.ts";
 
 export type Input = Event | SessionEvent;

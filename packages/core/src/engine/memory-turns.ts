@@ -6,7 +6,7 @@
  * 2. A turn covers one run in a worker thread, so its holder never needs the result of another job.
  * 3. Without a memory limit, no job waits.
  */
-import { hardMemoryLimit } from "../base/memory-limit.ts";
+import { hardMemoryLimit } from "../base/memory/memory-limit.ts";
 
 export type Claim =
   /** It waits until the earlier jobs leave memory for a document of this size. */

@@ -14,10 +14,10 @@
 import { YarrowError } from "@yarrow/protocol";
 import { isReservedName } from "@yarrow/replica";
 import type { ArrivalSequence, Fact } from "@yarrow/replica";
-import { nextTurn, withoutContext } from "../base/background.ts";
-import { messageOf } from "../base/error-message.ts";
-import type { Problems } from "../base/problems.ts";
-import type { Deadline, PartName, Scheduler } from "../base/scheduler.ts";
+import { nextTurn, withoutContext } from "../base/time/background.ts";
+import { messageOf } from "../base/errors/error-message.ts";
+import type { Problems } from "../base/monitoring/problems.ts";
+import type { Deadline, PartName, Scheduler } from "../base/time/scheduler.ts";
 import type { LogMark } from "../store/log-mark.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 

@@ -4,9 +4,9 @@
  */
 import { YarrowError } from "@yarrow/protocol";
 import type { PeerEvents } from "../api/peer.ts";
-import { hookErrorLine } from "../base/hook-errors.ts";
-import { withError } from "../base/log.ts";
-import type { LogLine } from "../base/log.ts";
+import { hookErrorLine } from "../base/monitoring/hook-errors.ts";
+import { withError } from "../base/monitoring/log.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
 
 type Listener<K extends keyof PeerEvents> = (value: PeerEvents[K]) => unknown;
 

@@ -18,14 +18,14 @@
  * 6. A thread keeps connections to the data folders of its jobs (`kept-folders.ts`), but a large job only its own. When a
  *    peer has left, no thread has its files open. If another peer's job delays that, the job starts again in another thread.
  */
-import type { Send } from "../base/child-channel.ts";
-import type { Child } from "../base/child.ts";
-import { messageOf } from "../base/error-message.ts";
+import type { Send } from "../base/threads/child-channel.ts";
+import type { Child } from "../base/threads/child.ts";
+import { messageOf } from "../base/errors/error-message.ts";
 import { WORK_LONG_MS, WORK_RELEASE_MS, WORK_THREADS_MAX } from "../base/limits.ts";
-import { isMemorySmall } from "../base/memory-budget.ts";
-import { startThread } from "../base/start-thread.ts";
-import { memoryTest, threadHeapMib, youngHeapMib } from "../base/thread-memory.ts";
-import type { ThreadMemory } from "../base/thread-memory.ts";
+import { isMemorySmall } from "../base/memory/memory-budget.ts";
+import { startThread } from "../base/threads/start-thread.ts";
+import { memoryTest, threadHeapMib, youngHeapMib } from "../base/threads/thread-memory.ts";
+import type { ThreadMemory } from "../base/threads/thread-memory.ts";
 import type { Batch, BatchResult, CloseFolder, Job, JobResult, LimitExceeded } from "./jobs.ts";
 import { KeptFolders } from "./kept-folders.ts";
 

@@ -6,7 +6,7 @@
  */
 import { YarrowError } from "@yarrow/protocol";
 import { WORK_SMALL_BYTES_MAX } from "../base/limits.ts";
-import { TOMBSTONE_HINT } from "../base/tombstone-hint.ts";
+import { TOMBSTONE_HINT } from "../base/errors/tombstone-hint.ts";
 import { lostError, storedBytesOf } from "../documents/reader.ts";
 import type { DocumentReader } from "../documents/reader.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";

@@ -7,10 +7,10 @@
  * batch, and keeps nothing about fast batches.
  */
 import { createHistogram } from "node:perf_hooks";
-import type { Counters } from "../base/counters.ts";
+import type { Counters } from "../base/monitoring/counters.ts";
 import { LOOP_BLOCKED_MS, LOOP_DELAY_WINDOW_MS } from "../base/limits.ts";
 import type { Batch } from "./loop.ts";
-import type { LogLine } from "../base/log.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
 
 const NS_PER_MS = 1_000_000;
 /**

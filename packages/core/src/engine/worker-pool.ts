@@ -15,7 +15,7 @@
 import { YarrowError } from "@yarrow/protocol";
 import { isReservedName } from "@yarrow/replica";
 import { LARGE_WORK_BYTES } from "@yarrow/replica/content";
-import { messageOf } from "../base/error-message.ts";
+import { messageOf } from "../base/errors/error-message.ts";
 import {
   CONTENT_HEAP_MIB,
   WORK_BATCH_JOBS_MAX,
@@ -26,10 +26,10 @@ import {
   WORK_STANDBY_MS,
   WORK_TIMEOUT_MS,
 } from "../base/limits.ts";
-import type { LogLine } from "../base/log.ts";
-import { isMemorySmall } from "../base/memory-budget.ts";
-import type { Problems } from "../base/problems.ts";
-import { TOMBSTONE_HINT } from "../base/tombstone-hint.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
+import { isMemorySmall } from "../base/memory/memory-budget.ts";
+import type { Problems } from "../base/monitoring/problems.ts";
+import { TOMBSTONE_HINT } from "../base/errors/tombstone-hint.ts";
 import { inputBytesOf, packJobs } from "./job-bytes.ts";
 import type { Batch, BatchResult, Job, JobResult } from "./jobs.ts";
 import { MemoryTurns } from "./memory-turns.ts";

@@ -3,12 +3,12 @@ import { isPromise } from "node:util/types";
 import { YarrowError } from "@yarrow/protocol";
 import type { Rules } from "@yarrow/replica";
 import type { ProposedWrite, WriteRule } from "../api/validate.ts";
-import { HookErrors } from "../base/hook-errors.ts";
+import { HookErrors } from "../base/monitoring/hook-errors.ts";
 import { REASON_CHARACTERS_MAX } from "../base/limits.ts";
-import { loadedDocuments, watchHeap } from "../base/loaded-documents.ts";
-import type { LogLine } from "../base/log.ts";
-import type { Problems } from "../base/problems.ts";
-import { runWithTimeout } from "../base/run-with-timeout.ts";
+import { loadedDocuments, watchHeap } from "../base/memory/loaded-documents.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
+import type { Problems } from "../base/monitoring/problems.ts";
+import { runWithTimeout } from "../base/time/run-with-timeout.ts";
 
 export type RuleList = readonly (readonly [prefix: string, rule: WriteRule])[];
 

@@ -5,9 +5,9 @@
 import { YarrowError } from "@yarrow/protocol";
 import type { PeerOptions } from "../api/options.ts";
 import type { Peer } from "../api/peer.ts";
-import type { HostPort } from "../base/host-port.ts";
-import type { LogLine } from "../base/log.ts";
-import type { Problems } from "../base/problems.ts";
+import type { HostPort } from "../base/network/host-port.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
+import type { Problems } from "../base/monitoring/problems.ts";
 import { startAdminServer } from "./admin-server.ts";
 import type { AdminKeys, AdminServer } from "./admin-server.ts";
 import { scrape, startMetricsServer } from "./metrics-server.ts";

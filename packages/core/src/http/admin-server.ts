@@ -4,15 +4,15 @@
  */
 import { createServer } from "node:http";
 import type { IncomingMessage } from "node:http";
-import { bind } from "../base/bind.ts";
-import { formatHostPort, isLoopback, parseHostPort } from "../base/host-port.ts";
-import type { HostPort } from "../base/host-port.ts";
+import { bind } from "../base/network/bind.ts";
+import { formatHostPort, isLoopback, parseHostPort } from "../base/network/host-port.ts";
+import type { HostPort } from "../base/network/host-port.ts";
 import { ADMIN_CONNECTIONS_MAX } from "../base/limits.ts";
 import { ADMIN_TOKEN_FILE } from "./admin-token.ts";
 import { bearerOf, ConsoleAccess, isEqual } from "./console-access.ts";
 import { CONSOLE_PATH, isConsolePath, serveConsole } from "./console-page.ts";
 import { refuseUnreadable, serve } from "./http.ts";
-import { targetOf } from "../base/http-messages.ts";
+import { targetOf } from "../base/network/http-messages.ts";
 import { HttpError, errorReply } from "./error-reply.ts";
 import { unlessProgressing } from "./request-timeout.ts";
 import { respond } from "./api.ts";

@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import fs from "node:fs";
 import path from "node:path";
-import { giveToOwner } from "../base/private-file.ts";
+import { giveToOwner } from "../base/files/private-file.ts";
 import { isGarbled } from "../members/checked-lines.ts";
 
 export const ADMIN_TOKEN_FILE = "admin.token";

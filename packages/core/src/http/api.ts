@@ -1,5 +1,5 @@
 /** The entry to the HTTP API. The routes and their schemas load with the first request, because many peers get none. */
-import { messageOf } from "../base/error-message.ts";
+import { messageOf } from "../base/errors/error-message.ts";
 import { HttpError, errorReply } from "./error-reply.ts";
 import type * as Pipeline from "./respond.ts";
 

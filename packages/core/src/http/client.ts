@@ -7,7 +7,7 @@ import type { Agent, IncomingMessage, RequestOptions } from "node:http";
 import { request as requestSecure } from "node:https";
 import { YarrowError } from "@yarrow/protocol";
 import type { YarrowErrorCode } from "@yarrow/protocol";
-import { linesOf } from "../base/lines.ts";
+import { linesOf } from "../base/text/lines.ts";
 import type { RawBody, Route, StreamedBody } from "./route.ts";
 import type { Routes } from "./route-list.ts";
 

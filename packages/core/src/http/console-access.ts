@@ -7,7 +7,7 @@
  * revokes it.
  */
 import { createHmac, randomBytes, timingSafeEqual } from "node:crypto";
-import { Cache } from "../base/cache.ts";
+import { Cache } from "../base/caches/cache.ts";
 import type { HttpRequest } from "./guard.ts";
 import type { Caller } from "./route.ts";
 

@@ -19,8 +19,8 @@ import type { CompactReport, ReleaseReport } from "../api/peer.ts";
 import type { QueryOptions, QueryParams, QueryResult } from "../api/query.ts";
 import type { DocumentDetail, DocumentInfo, ListOptions, ShowOptions } from "../api/documents.ts";
 import type { LinkStatus, PeerStatus } from "../api/status.ts";
-import { defaultAuthorities } from "../base/trusted-authorities.ts";
-import { shellQuote } from "../base/shell-quote.ts";
+import { defaultAuthorities } from "../base/network/trusted-authorities.ts";
+import { shellQuote } from "../base/errors/shell-quote.ts";
 import { HttpClient } from "./client.ts";
 import { busy, connectToPeer, CONTROL_ANSWER_MS } from "./control-connect.ts";
 

@@ -14,8 +14,8 @@ import { authenticatePipe } from "./control-pipe.ts";
 import { SPACES_FOLDER } from "../scopes/space-name.ts";
 import { findSocketLocations } from "./control-path.ts";
 import type { SocketLocation } from "./control-path.ts";
-import { userName, explainDeniedAccess } from "../base/file-owner.ts";
-import { shellQuote } from "../base/shell-quote.ts";
+import { userName, explainDeniedAccess } from "../base/files/file-owner.ts";
+import { shellQuote } from "../base/errors/shell-quote.ts";
 import { DATABASE_FILE } from "../store/database-file.ts";
 
 /** A peer that does not respond to a command within this time is reported as busy. */

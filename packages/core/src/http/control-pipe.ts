@@ -11,8 +11,8 @@ import { createHmac, randomBytes, timingSafeEqual } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import type { Socket } from "node:net";
 import { join, resolve } from "node:path";
-import { removeAsync } from "../base/held-files.ts";
-import { replaceFile } from "../base/private-file.ts";
+import { removeAsync } from "../base/files/held-files.ts";
+import { replaceFile } from "../base/files/private-file.ts";
 import type { SocketLocation } from "./control-path.ts";
 
 const PIPE_FILE = "control.pipe";

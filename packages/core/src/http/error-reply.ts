@@ -1,7 +1,7 @@
 /** HTTP error responses. The body is always JSON of the form `{"error","code","hint"}`. */
 import { YarrowError } from "@yarrow/protocol";
 import type { YarrowErrorCode } from "@yarrow/protocol";
-import { messageOf } from "../base/error-message.ts";
+import { messageOf } from "../base/errors/error-message.ts";
 import { StreamShareError } from "../features/content/stream-budget.ts";
 import { ErasedError } from "../features/files/errors.ts";
 import { Reply } from "./reply.ts";

@@ -5,7 +5,7 @@ import type { Duplex } from "node:stream";
 import type { HttpRequest } from "./guard.ts";
 import type { Reply } from "./reply.ts";
 import { progressCounter } from "./request-timeout.ts";
-import { endResponse, targetOf } from "../base/http-messages.ts";
+import { endResponse, targetOf } from "../base/network/http-messages.ts";
 import { LINGER_IDLE_MS } from "../base/limits.ts";
 
 /** The default reason of an abort. All requests share it, because a new one would capture a stack trace. */

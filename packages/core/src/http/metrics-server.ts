@@ -6,12 +6,12 @@ import { createServer } from "node:http";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { PeerOptions } from "../api/options.ts";
 import type { Peer } from "../api/peer.ts";
-import { bind } from "../base/bind.ts";
-import { hookErrorLine } from "../base/hook-errors.ts";
-import { formatHostPort } from "../base/host-port.ts";
-import type { HostPort } from "../base/host-port.ts";
-import { answerJson, targetOf } from "../base/http-messages.ts";
-import type { LogLine } from "../base/log.ts";
+import { bind } from "../base/network/bind.ts";
+import { hookErrorLine } from "../base/monitoring/hook-errors.ts";
+import { formatHostPort } from "../base/network/host-port.ts";
+import type { HostPort } from "../base/network/host-port.ts";
+import { answerJson, targetOf } from "../base/network/http-messages.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
 import { refuseUnreadable, withoutLastSlash } from "./http.ts";
 
 type Scrape = NonNullable<PeerOptions["metrics"]>;

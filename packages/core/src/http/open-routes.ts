@@ -3,7 +3,7 @@ import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from "node:
 import { corsHeaders } from "./cors.ts";
 import type { CorsHeaders } from "./cors.ts";
 import { answerOptions, READ_METHODS, withoutLastSlash } from "./http.ts";
-import { answerJson, targetOf } from "../base/http-messages.ts";
+import { answerJson, targetOf } from "../base/network/http-messages.ts";
 import { splitSpacePath } from "./space-path.ts";
 import type { PeerStatus } from "../api/status.ts";
 

@@ -1,5 +1,5 @@
 /** Responses that a route builds itself. */
-import { jsonObject } from "../base/packed-json.ts";
+import { jsonObject } from "../base/threads/packed-json.ts";
 
 /** A response that is not JSON or has its own status code. */
 export class Reply {

@@ -5,7 +5,7 @@
 import type { IncomingMessage, Server } from "node:http";
 import type { Duplex } from "node:stream";
 import { REQUEST_PROGRESS_BYTES } from "../base/limits.ts";
-import { performance } from "../base/performance.ts";
+import { performance } from "../base/time/performance.ts";
 
 type ClientErrorListener = (error: Error & { readonly code?: string }, socket: Duplex) => void;
 

@@ -7,7 +7,7 @@ import type { AskingRequest } from "../api/auth.ts";
 import type { RevokeOptions } from "../api/revoke.ts";
 import type { Revoker } from "../auth/revoker.ts";
 import type { HandOvers } from "../backup/hand-over.ts";
-import type { LogLine } from "../base/log.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
 import type { Operation } from "../scopes/operations.ts";
 import type { ServedNames } from "../scopes/served-names.ts";
 import type { DocumentCopier } from "../documents/copy.ts";

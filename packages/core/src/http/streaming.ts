@@ -1,5 +1,5 @@
 /** Streaming responses as newline-delimited JSON (NDJSON): the change feed, and the progress of long requests. */
-import { performance } from "../base/performance.ts";
+import { performance } from "../base/time/performance.ts";
 import type { ErrorBody } from "./error-reply.ts";
 import { Reply } from "./reply.ts";
 

@@ -4,7 +4,7 @@
  */
 import type { Socket } from "node:net";
 import type { WebSocket } from "ws";
-import { onInterval } from "../base/shared-timer.ts";
+import { onInterval } from "../base/time/shared-timer.ts";
 import { tcpOf } from "./tcp.ts";
 
 /** How often the sockets of all links are checked for bytes of an incomplete frame. */

@@ -10,14 +10,14 @@ import { connect } from "node:tls";
 import type { ConnectionOptions } from "node:tls";
 import { LINK_SUBPROTOCOL } from "@yarrow/protocol";
 import { WebSocket } from "ws";
-import { ignoreSocketError } from "../base/http-messages.ts";
+import { ignoreSocketError } from "../base/network/http-messages.ts";
 import {
   DIAL_ADDRESS_TIMEOUT_MS,
   DIAL_TIMEOUT_MS,
   LINK_SETUP_MS_MAX,
   LINK_SOCKET_FRAME_BYTES_MAX,
 } from "../base/limits.ts";
-import type { Authorities } from "../base/trusted-authorities.ts";
+import type { Authorities } from "../base/network/trusted-authorities.ts";
 import { peerKeyOf } from "../members/peer-tls.ts";
 import type { PeerTlsOptions } from "../members/peer-tls.ts";
 import { answerFailure, describeFailure, DialError, rejectsTls, TIMED_OUT } from "./dial-failure.ts";

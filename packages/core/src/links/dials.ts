@@ -1,7 +1,7 @@
 /** A peer's dials. It remembers for each address how often it was dialled, and how much time a dial needs there. */
 import { setMaxListeners } from "node:events";
 import type { Socket } from "node:net";
-import { Cache } from "../base/cache.ts";
+import { Cache } from "../base/caches/cache.ts";
 import { DIAL_TIMEOUT_MS, DIAL_TIMEOUT_MS_MAX } from "../base/limits.ts";
 import type { PeerCredentials } from "../members/credentials.ts";
 import { Attempt } from "./attempt.ts";

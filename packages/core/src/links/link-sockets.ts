@@ -5,10 +5,10 @@
 import type { Socket } from "node:net";
 import type { Event, Fact, LinkId, LinkOpened } from "@yarrow/replica";
 import type { WebSocket } from "ws";
-import type { Counters } from "../base/counters.ts";
-import type { LogLine } from "../base/log.ts";
-import { PendingConnections } from "../base/pending-connections.ts";
-import type { Problems } from "../base/problems.ts";
+import type { Counters } from "../base/monitoring/counters.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
+import { PendingConnections } from "../base/network/pending-connections.ts";
+import type { Problems } from "../base/monitoring/problems.ts";
 import { PROXIED } from "./address-resolver.ts";
 import { Dials } from "./dials.ts";
 import type { DialsOptions, OpenedDial } from "./dials.ts";
@@ -25,7 +25,7 @@ import {
   LINK_HANDSHAKES_MAX,
   LINKS_CONGESTED_BYTES,
 } from "../base/limits.ts";
-import { truncateReason } from "../base/web-sockets.ts";
+import { truncateReason } from "../base/network/web-sockets.ts";
 
 const CLOSE_NORMAL = 1000;
 const CLOSE_GOING_AWAY = 1001;

@@ -6,8 +6,8 @@
 import type { PeerId } from "@yarrow/protocol";
 import type { LinkId } from "@yarrow/replica";
 import { PEER_TLS_RETRY_MS, PEER_TLS_RETRY_MS_MAX } from "../base/limits.ts";
-import type { LogLine } from "../base/log.ts";
-import type { Problems } from "../base/problems.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
+import type { Problems } from "../base/monitoring/problems.ts";
 import { listSome } from "./link-advice.ts";
 
 const REMEDY = "upgrade both peers, give both --trust, and link to a peer's own port or to a wss:// address";

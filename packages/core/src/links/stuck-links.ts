@@ -1,7 +1,7 @@
 /** Reports the problem `replication` while links cannot make this peer equal to the others. */
 import type { PeerId } from "@yarrow/protocol";
 import type { Fact, LinkId } from "@yarrow/replica";
-import type { Problems } from "../base/problems.ts";
+import type { Problems } from "../base/monitoring/problems.ts";
 import { listSome } from "./link-advice.ts";
 
 const REMEDY = "run yarrow verify, and check the version, the disk and the log of both peers";

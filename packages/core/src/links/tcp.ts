@@ -3,7 +3,7 @@ import { lookup } from "node:dns";
 import type { LookupAddress } from "node:dns";
 import { connect } from "node:net";
 import type { LookupFunction, Socket } from "node:net";
-import type { HostPort } from "../base/host-port.ts";
+import type { HostPort } from "../base/network/host-port.ts";
 
 /** Starts connecting. `turn` counts the earlier dials, and each address but the last gets `addressTimeoutMs`. */
 export function connectInTurn(to: HostPort, turn: number, addressTimeoutMs: number): Socket {

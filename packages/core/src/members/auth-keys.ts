@@ -5,7 +5,7 @@
 import fs from "node:fs";
 import path from "node:path";
 import { YarrowError } from "@yarrow/protocol";
-import { replaceFile } from "../base/private-file.ts";
+import { replaceFile } from "../base/files/private-file.ts";
 import { checkLines, withChecksum } from "./checked-lines.ts";
 import { readMemberFile } from "./member-file.ts";
 

@@ -11,15 +11,15 @@ import { stripVTControlCharacters } from "node:util";
 import { equalBytes, NONCE_BYTES, YarrowError } from "@yarrow/protocol";
 import type { Role } from "@yarrow/protocol";
 import type { Credentials } from "@yarrow/replica";
-import { messageOf } from "../base/error-message.ts";
+import { messageOf } from "../base/errors/error-message.ts";
 import { EncryptedPeers } from "./encrypted-peers.ts";
 import { Members } from "./members.ts";
 import { formatKey, isSignedBy, KEY_START, parseKey, publicBytes, signBytes } from "./public-key.ts";
-import type { LogLine } from "../base/log.ts";
-import { decodeSavedText } from "../base/text-decoding.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
+import { decodeSavedText } from "../base/text/text-decoding.ts";
 import { checkRights } from "../store/boot-check.ts";
 import { PeerTls } from "./peer-tls.ts";
-import { createDataFolder, replaceFile } from "../base/private-file.ts";
+import { createDataFolder, replaceFile } from "../base/files/private-file.ts";
 
 export { formatKey };
 

@@ -5,7 +5,7 @@
  */
 import fs from "node:fs";
 import path from "node:path";
-import { createDataFile } from "../base/private-file.ts";
+import { createDataFile } from "../base/files/private-file.ts";
 import { isGarbled } from "./checked-lines.ts";
 import { formatKey } from "./public-key.ts";
 

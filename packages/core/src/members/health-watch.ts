@@ -1,7 +1,7 @@
 /** Keeps the engine informed of this peer's health, which it reports to its neighbours. */
 import type { Event } from "@yarrow/replica";
-import type { Problem, Problems } from "../base/problems.ts";
-import { onInterval } from "../base/shared-timer.ts";
+import type { Problem, Problems } from "../base/monitoring/problems.ts";
+import { onInterval } from "../base/time/shared-timer.ts";
 
 const POLL_MS = 5_000;
 const FREE_PERCENT_STEP = 5;

@@ -8,8 +8,8 @@ import type { KeyObject } from "node:crypto";
 import fs from "node:fs";
 import path from "node:path";
 import { YarrowError } from "@yarrow/protocol";
-import { giveToOwner, publishSecretFile } from "../base/private-file.ts";
-import { decodeSavedText } from "../base/text-decoding.ts";
+import { giveToOwner, publishSecretFile } from "../base/files/private-file.ts";
+import { decodeSavedText } from "../base/text/text-decoding.ts";
 import { formatKey, publicBytes } from "./public-key.ts";
 
 /** A key has 119 bytes. This leaves space for comments, or for a certificate in the same file. */

@@ -18,7 +18,7 @@ import type { Socket } from "node:net";
 import path from "node:path";
 import { SIGNATURE_BYTES } from "@yarrow/protocol";
 import { keyOfOwnFolder, recordOwnFolder } from "./own-folders.ts";
-import { isLoopback } from "../base/host-port.ts";
+import { isLoopback } from "../base/network/host-port.ts";
 import { KEY_FILE } from "./credentials.ts";
 import { isSignedBy, publicBytes } from "./public-key.ts";
 import { foldersAtOtherEnd, tcpEnds } from "./socket-owner.ts";

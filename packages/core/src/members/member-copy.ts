@@ -9,9 +9,9 @@
 import fs from "node:fs";
 import path from "node:path";
 import type { ClusterId, PeerId } from "@yarrow/protocol";
-import { removeSync } from "../base/held-files.ts";
-import type { LogLine } from "../base/log.ts";
-import { createPrivateFolder, replaceFile } from "../base/private-file.ts";
+import { removeSync } from "../base/files/held-files.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
+import { createPrivateFolder, replaceFile } from "../base/files/private-file.ts";
 import { WITHDRAWN_FILE } from "./auth-keys.ts";
 import { CHECKED_FILE, MEMBER_FILE, readMemberFile } from "./member-file.ts";
 

@@ -13,7 +13,7 @@ import path from "node:path";
 import zlib from "node:zlib";
 import { normalPeerAddress, YarrowError } from "@yarrow/protocol";
 import type { ClusterId } from "@yarrow/protocol";
-import { createDataFile, replaceFile } from "../base/private-file.ts";
+import { createDataFile, replaceFile } from "../base/files/private-file.ts";
 import { checkLines, withChecksum } from "./checked-lines.ts";
 import { MemberList, MEMBERS_MAX } from "./member-list.ts";
 import type { Owned } from "./member-list.ts";

@@ -6,8 +6,8 @@ import { createHash } from "node:crypto";
 import fs from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
-import { replaceFile } from "../base/private-file.ts";
-import { windowsPathProblem } from "../base/windows-path.ts";
+import { replaceFile } from "../base/files/private-file.ts";
+import { windowsPathProblem } from "../base/files/windows-path.ts";
 
 export function recordOwnFolder(folder: string, publicKey: Uint8Array): void {
   const file = recordOf(folder);

@@ -8,7 +8,7 @@ import fs from "node:fs";
 import path from "node:path";
 import { YarrowError } from "@yarrow/protocol";
 import type { ClusterId, PeerId, Role } from "@yarrow/protocol";
-import { publishSecretFile } from "../base/private-file.ts";
+import { publishSecretFile } from "../base/files/private-file.ts";
 import { writeInvitation } from "./invitation.ts";
 import { formatKey, parseKey, publicBytes } from "./public-key.ts";
 import { signStatement } from "./statement.ts";

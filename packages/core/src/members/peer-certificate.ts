@@ -12,7 +12,7 @@ import type { KeyObject } from "node:crypto";
 import fs from "node:fs";
 import path from "node:path";
 import type { BaseBlock } from "asn1js";
-import { replaceFile } from "../base/private-file.ts";
+import { replaceFile } from "../base/files/private-file.ts";
 
 const FILE = "identity.crt";
 /** Object identifiers: RFC 8410, X.520. */

@@ -7,7 +7,7 @@ import { inspect } from "node:util";
 import { PEER_NAME_LENGTH_MAX, YarrowError } from "@yarrow/protocol";
 import type { PeerId } from "@yarrow/protocol";
 import type { Fact } from "@yarrow/replica";
-import type { LogLine } from "../base/log.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
 import type { PeerNamesRow } from "../store/peer-names-row.ts";
 
 /** Names of other peers that are remembered. Beyond this, the one that linked longest ago is forgotten. */

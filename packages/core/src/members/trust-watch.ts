@@ -1,8 +1,8 @@
 /** Reloads the list of trusted keys when its file changes. */
-import type { Problems } from "../base/problems.ts";
-import type { LogLine } from "../base/log.ts";
+import type { Problems } from "../base/monitoring/problems.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
 import type { TrustedKeys } from "./credentials.ts";
-import { followFiles } from "../base/watch-files.ts";
+import { followFiles } from "../base/files/watch-files.ts";
 
 /**
  * Returns a function that stops watching. An unreadable or invalid file is reported, and the last valid list stays in

@@ -1,5 +1,5 @@
 /** Reads the usage of the caches, which belong to the process and not to one peer. */
-import { readCacheUsage } from "../base/cache-accounts.ts";
+import { readCacheUsage } from "../base/caches/cache-accounts.ts";
 import type { Instruments } from "./instruments.ts";
 
 export function readCaches(to: Instruments): void {

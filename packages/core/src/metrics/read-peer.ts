@@ -1,6 +1,6 @@
 /** Sets the metrics that are read at scrape time from the peer's status and counters. */
 import type { PeerStatus } from "../api/status.ts";
-import type { Counters } from "../base/counters.ts";
+import type { Counters } from "../base/monitoring/counters.ts";
 import { VERSION } from "../base/version.ts";
 import type { Instruments } from "./instruments.ts";
 import type { MetricName } from "./metrics.ts";

@@ -1,7 +1,7 @@
 /** Reads a peer's metrics, and writes them in Prometheus's text format. */
 import type { Peer } from "../api/peer.ts";
-import { BATCH_MS_BOUNDS } from "../base/counters.ts";
-import type { Counters } from "../base/counters.ts";
+import { BATCH_MS_BOUNDS } from "../base/monitoring/counters.ts";
+import type { Counters } from "../base/monitoring/counters.ts";
 import { combineSpaces } from "./combine-spaces.ts";
 import { Instruments } from "./instruments.ts";
 import type { Histogram, Labels } from "./instruments.ts";

@@ -5,7 +5,7 @@
 import fs from "node:fs";
 import path from "node:path";
 import { YarrowError } from "@yarrow/protocol";
-import { shellQuote } from "../base/shell-quote.ts";
+import { shellQuote } from "../base/errors/shell-quote.ts";
 
 /** A peer does not repair itself if more pages than this stay unreadable. Higher: a failing disk can cost more data. */
 const UNREADABLE_PAGES_MAX = 8;

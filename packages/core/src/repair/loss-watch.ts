@@ -1,7 +1,7 @@
 /** Reports the problem `quarantine`, which names the documents that have lost content. */
 import { REVOCATIONS_PREFIX, hasOpenLoss, isLost } from "@yarrow/replica";
 import type { DocumentRow, Fact } from "@yarrow/replica";
-import type { Problems } from "../base/problems.ts";
+import type { Problems } from "../base/monitoring/problems.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 
 /** The problem names this many quarantined documents, and as many lost ones. */

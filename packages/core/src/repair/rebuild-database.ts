@@ -4,7 +4,7 @@
 import Database from "better-sqlite3";
 import { equalBytes, ERASURE_STEP } from "@yarrow/protocol";
 import { rebuildSet } from "@yarrow/replica";
-import { createDataFile } from "../base/private-file.ts";
+import { createDataFile } from "../base/files/private-file.ts";
 import { Connection } from "../store/connection.ts";
 import { migrate } from "../store/migrations.ts";
 import { draftOf, scratchOf } from "../store/repaired-file.ts";

@@ -1,7 +1,7 @@
 /** The record of a folder's finished repairs. It is a file, so that it outlives the next damage and is in no backup. */
 import fs from "node:fs";
 import path from "node:path";
-import { replaceFile } from "../base/private-file.ts";
+import { replaceFile } from "../base/files/private-file.ts";
 import { REPAIRS_FILE } from "../store/repaired-file.ts";
 
 /** What a repair could not save. */

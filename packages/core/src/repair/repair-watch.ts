@@ -5,9 +5,9 @@
 import fs from "node:fs";
 import { documentKey, StoreCorruptError } from "@yarrow/replica";
 import type { Fact, Replica, ReplicaStatus } from "@yarrow/replica";
-import { messageOf } from "../base/error-message.ts";
-import type { LogLine } from "../base/log.ts";
-import type { Problems } from "../base/problems.ts";
+import { messageOf } from "../base/errors/error-message.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
+import type { Problems } from "../base/monitoring/problems.ts";
 import { mayRepairItself, onDamage, recordNeighbour } from "../store/damage-mark.ts";
 import { findRetained, removeRetained } from "../store/old-files.ts";
 import { readRepairRecord, writeRepairRecord } from "./repair-record.ts";

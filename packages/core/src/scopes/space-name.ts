@@ -1,6 +1,6 @@
 /** Names of spaces, and the folders and URLs that derive from them. A space is the first segment of a document's name. */
 import path from "node:path";
-import { usablePath } from "../base/windows-path.ts";
+import { usablePath } from "../base/files/windows-path.ts";
 
 /** The most spaces that one process hosts. */
 export const SPACES_MAX = 256;

@@ -1,8 +1,8 @@
 /** The interface between a process's endpoints and what they serve: one peer, or the spaces of a host. */
 import type { Socket } from "node:net";
 import type { PeerStatus } from "../api/status.ts";
-import { isEncrypted } from "../base/http-messages.ts";
-import type { Problems } from "../base/problems.ts";
+import { isEncrypted } from "../base/network/http-messages.ts";
+import type { Problems } from "../base/monitoring/problems.ts";
 import type { BridgeUpgrade } from "../http/control-server.ts";
 import type { Api } from "../http/respond.ts";
 import type { IncomingEndpoint, LinkGuard } from "../links/link-guard.ts";

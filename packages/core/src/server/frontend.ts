@@ -3,7 +3,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import type { Peer } from "../api/peer.ts";
 import type { UpgradeOptions } from "../api/sessions.ts";
-import type { HostPort } from "../base/host-port.ts";
+import type { HostPort } from "../base/network/host-port.ts";
 import { AdminAddress, MetricsAddress } from "../http/admin-address.ts";
 import type { MetricsSettings } from "../http/admin-address.ts";
 import type { AdminKeys } from "../http/admin-server.ts";

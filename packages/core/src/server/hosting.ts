@@ -2,9 +2,9 @@
 import type { Replica, SubscriberId } from "@yarrow/replica";
 import type { EraseReport } from "../api/documents.ts";
 import type { Peer } from "../api/peer.ts";
-import type { Counters } from "../base/counters.ts";
-import type { Problem } from "../base/problems.ts";
-import type { Awaited } from "../base/wait-until-ready.ts";
+import type { Counters } from "../base/monitoring/counters.ts";
+import type { Problem } from "../base/monitoring/problems.ts";
+import type { Awaited } from "../base/concurrency/wait-until-ready.ts";
 import type { ServedNames } from "../scopes/served-names.ts";
 import type { Erasures } from "../documents/erasures.ts";
 import type { Sources } from "../http/route.ts";

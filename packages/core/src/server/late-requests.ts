@@ -6,9 +6,9 @@
  */
 import type { ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import { nextTurn, sleep } from "../base/background.ts";
+import { nextTurn, sleep } from "../base/time/background.ts";
 import { LATE_WRITE_MS } from "../base/limits.ts";
-import { performance } from "../base/performance.ts";
+import { performance } from "../base/time/performance.ts";
 
 const POLL_MS = 5;
 /** In a longer turn of the event loop, connections are likely to have arrived since the port was polled. */

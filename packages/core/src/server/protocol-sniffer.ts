@@ -6,8 +6,8 @@ import type { Server as HttpServer } from "node:http";
 import type { Socket } from "node:net";
 import type { Server as TlsServer } from "node:tls";
 import { LINK_SUBPROTOCOL } from "@yarrow/protocol";
-import { ignoreSocketError } from "../base/http-messages.ts";
-import { inTurn } from "../base/turns.ts";
+import { ignoreSocketError } from "../base/network/http-messages.ts";
+import { inTurn } from "../base/concurrency/turns.ts";
 import { PEER_SERVER_NAME } from "../members/peer-certificate.ts";
 import type { EarlyRequests } from "./early-requests.ts";
 

@@ -19,10 +19,10 @@ import {
   declineUpgrade,
   ignoreSocketError,
   targetOf,
-} from "../base/http-messages.ts";
+} from "../base/network/http-messages.ts";
 import { LINK_SOCKET_FRAME_BYTES_MAX, SESSION_FRAME_BYTES_MAX } from "../base/limits.ts";
 import type { AskingRequest } from "../api/auth.ts";
-import { inTurn } from "../base/turns.ts";
+import { inTurn } from "../base/concurrency/turns.ts";
 import { readToken, SESSION_SUBPROTOCOL } from "../auth/authorize.ts";
 import type { Grant, Refused } from "../auth/authorize.ts";
 import { HeldReports } from "../auth/held-reports.ts";
@@ -40,7 +40,7 @@ import type { TransferGiver } from "../database-transfer/giver.ts";
 import { DECLINED, readRequest } from "../database-transfer/messages.ts";
 import { LINK_REFUSED, TLS_DEMAND } from "../links/dial-failure.ts";
 import type { IncomingEndpoint, LinkVerdict } from "../links/link-guard.ts";
-import { nameFromPath, nameProblem } from "../base/document-name.ts";
+import { nameFromPath, nameProblem } from "../base/text/document-name.ts";
 import { speaksHocuspocus } from "../sessions/hocuspocus-frames.ts";
 import { HocuspocusSocket } from "../sessions/hocuspocus-socket.ts";
 import { SessionLimit } from "../sessions/session-limit.ts";

@@ -2,10 +2,10 @@
 import { createServer } from "node:tls";
 import type { Server } from "node:tls";
 import { LINK_SETUP_MS_MAX } from "../base/limits.ts";
-import type { LogLine } from "../base/log.ts";
-import type { Problems } from "../base/problems.ts";
-import type { Certificate } from "../base/certificate.ts";
-import { followFiles } from "../base/watch-files.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
+import type { Problems } from "../base/monitoring/problems.ts";
+import type { Certificate } from "../base/network/certificate.ts";
+import { followFiles } from "../base/files/watch-files.ts";
 
 /** How often the certificate's expiry is checked. */
 const LOOK_MS = 60_000;

@@ -1,7 +1,7 @@
 /** Authentication and per-user limits, assembled once and shared by WebSocket sessions and the HTTP API. */
-import type { Counters } from "../base/counters.ts";
+import type { Counters } from "../base/monitoring/counters.ts";
 import type { Authorize, UserLimitOptions } from "../api/auth.ts";
-import type { LogLine } from "../base/log.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
 import { Authorizer } from "../auth/authorize.ts";
 import { Grants } from "./grants.ts";
 import type { SessionSockets } from "./session-sockets.ts";

@@ -17,15 +17,15 @@ import type { SessionEvent } from "@yarrow/relay";
 import type { SubscriberId } from "@yarrow/replica";
 import { WebSocketServer } from "ws";
 import type { WebSocket } from "ws";
-import { removeSync } from "../base/held-files.ts";
-import { answerJson, answerPlainly, targetOf } from "../base/http-messages.ts";
+import { removeSync } from "../base/files/held-files.ts";
+import { answerJson, answerPlainly, targetOf } from "../base/network/http-messages.ts";
 import { BRIDGE_DOCUMENTS_MAX, BRIDGE_GONE_MS, SESSION_FRAME_BYTES_MAX } from "../base/limits.ts";
 import type { ServedNames } from "../scopes/served-names.ts";
 import { CLOSE_WRONG_SPACE } from "./rejections.ts";
 import { SessionWebSocket } from "./session-web-socket.ts";
 import type { SessionSockets } from "./session-sockets.ts";
 import type { SessionInfo } from "../api/sessions.ts";
-import { nameFromPath, nameProblem } from "../base/document-name.ts";
+import { nameFromPath, nameProblem } from "../base/text/document-name.ts";
 
 export interface BridgeEndpointParts {
   readonly folder: string;

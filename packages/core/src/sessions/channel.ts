@@ -8,9 +8,9 @@ import type { Multiplexer } from "@yarrow/client/wire";
 import { payloadOf } from "@yarrow/relay";
 import { WebSocket } from "ws";
 import { SESSION_FRAME_BYTES_MAX } from "../base/limits.ts";
-import { UPLOAD_SMALL_BYTES, uploads } from "../base/upload-budget.ts";
-import type { Upload } from "../base/upload-budget.ts";
-import { truncateReason } from "../base/web-sockets.ts";
+import { UPLOAD_SMALL_BYTES, uploads } from "../base/memory/upload-budget.ts";
+import type { Upload } from "../base/memory/upload-budget.ts";
+import { truncateReason } from "../base/network/web-sockets.ts";
 import { CLOSE_TRY_LATER } from "./rejections.ts";
 
 const CLOSE_ABNORMAL = 1006;

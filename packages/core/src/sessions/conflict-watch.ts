@@ -8,7 +8,7 @@ import { MESSAGE_CONFLICTS } from "@yarrow/client/wire";
 import { buildBinaryFrame } from "@yarrow/relay";
 import type { SubscriberId } from "@yarrow/replica";
 import * as encoding from "lib0/encoding";
-import { setTimeout } from "../base/background.ts";
+import { setTimeout } from "../base/time/background.ts";
 import type { Conflict } from "../api/conflicts.ts";
 import { CONFLICTS_RETRY_MS } from "./connection-limits.ts";
 

@@ -13,7 +13,7 @@
  */
 import { YarrowError } from "@yarrow/protocol";
 import type { SubscriberId } from "@yarrow/replica";
-import { SavedContext } from "../base/background.ts";
+import { SavedContext } from "../base/time/background.ts";
 import type { Authorizer, Grant, Refused, Subject } from "../auth/authorize.ts";
 import { AUTHORIZE_UNAVAILABLE } from "../auth/authorize.ts";
 import type { RevocationPass } from "../auth/repeated-revocations.ts";

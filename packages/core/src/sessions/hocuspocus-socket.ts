@@ -5,7 +5,7 @@
  * Providers send sync messages and edits right behind the token, without waiting for the answer. While `authorize`
  * runs, the connection buffers a little of that and then stops reading, so the rest waits in the client.
  */
-import { nameProblem } from "../base/document-name.ts";
+import { nameProblem } from "../base/text/document-name.ts";
 import {
   CLOSE_TIMEOUT_MS,
   HOCUSPOCUS_DOCUMENTS_MAX,
@@ -15,7 +15,7 @@ import {
   HOCUSPOCUS_WAITING_BYTES_MAX,
   UNAUTHENTICATED_BUFFER_BYTES_MAX,
 } from "../base/limits.ts";
-import { truncateReason } from "../base/web-sockets.ts";
+import { truncateReason } from "../base/network/web-sockets.ts";
 import type { ReadMode } from "./frame-gate.ts";
 import { HocuspocusDocument } from "./hocuspocus-document.ts";
 import type { Connection, HocuspocusParts } from "./hocuspocus-document.ts";

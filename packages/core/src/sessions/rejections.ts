@@ -8,8 +8,8 @@
 import { createHash } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import type { WebSocket } from "ws";
-import { Cache } from "../base/cache.ts";
-import { truncateReason } from "../base/web-sockets.ts";
+import { Cache } from "../base/caches/cache.ts";
+import { truncateReason } from "../base/network/web-sockets.ts";
 import { DISK_STALLED } from "../store/disk-stall.ts";
 
 export const CLOSE_GOING_AWAY = 1012;

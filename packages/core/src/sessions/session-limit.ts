@@ -2,9 +2,9 @@
  * The limit on concurrent client sessions: the configured maximum, capped by the process's open file limit minus a
  * reserve for storage and peer links. Further clients are told to retry, and the peer logs a warning.
  */
-import { readOpenFilesMax } from "../base/file-limit.ts";
+import { readOpenFilesMax } from "../base/files/file-limit.ts";
 import { SESSIONS_MAX } from "../base/limits.ts";
-import type { LogLine } from "../base/log.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
 
 /**
  * Descriptors reserved for handshakes, commands, the store, threads and rejected connections. Open links take theirs as

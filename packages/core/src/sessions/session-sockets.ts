@@ -15,8 +15,8 @@ import { declaredClients, statelessFrame } from "@yarrow/relay";
 import type { SessionEvent, SessionRights } from "@yarrow/relay";
 import { WebSocket } from "ws";
 import type { Grant } from "../auth/authorize.ts";
-import type { Activity } from "../base/activity.ts";
-import type { Counters } from "../base/counters.ts";
+import type { Activity } from "../base/monitoring/activity.ts";
+import type { Counters } from "../base/monitoring/counters.ts";
 import {
   BACKLOG_BYTES_MAX,
   CLOSE_TIMEOUT_MS,
@@ -27,7 +27,7 @@ import {
   SESSION_HEARTBEAT_MS,
   STATELESS_BYTES_MAX,
 } from "../base/limits.ts";
-import { nameProblem } from "../base/document-name.ts";
+import { nameProblem } from "../base/text/document-name.ts";
 import { tcpOf } from "../links/tcp.ts";
 import { Channel } from "./channel.ts";
 import type { ConflictWatch } from "./conflict-watch.ts";
@@ -40,7 +40,7 @@ import { CLOSE_GOING_AWAY, CLOSE_TOO_LARGE, CLOSE_TRY_LATER, isPermanent } from 
 import { SessionWebSocket } from "./session-web-socket.ts";
 import { writeAtOnce } from "./write-at-once.ts";
 import type { BroadcastStatelessOptions, SessionInfo, StatelessMessage } from "../api/sessions.ts";
-import { truncateReason } from "../base/web-sockets.ts";
+import { truncateReason } from "../base/network/web-sockets.ts";
 
 /** Up to this size, copying a turn's frames into one buffer is cheaper than a vectored write through the stream. */
 const JOINED_BYTES_MAX = 2048;

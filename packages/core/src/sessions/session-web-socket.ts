@@ -5,11 +5,11 @@
  */
 import type { Duplex, Writable } from "node:stream";
 import { WebSocket } from "ws";
-import { nextTurn } from "../base/background.ts";
+import { nextTurn } from "../base/time/background.ts";
 import { CLOSE_TIMEOUT_MS, SESSION_ANSWERS_UNREAD_MAX, SESSION_BUFFER_BYTES_MAX } from "../base/limits.ts";
-import { inTurn } from "../base/turns.ts";
-import { UPLOAD_SMALL_BYTES, uploads } from "../base/upload-budget.ts";
-import type { Upload, UploadRefusal } from "../base/upload-budget.ts";
+import { inTurn } from "../base/concurrency/turns.ts";
+import { UPLOAD_SMALL_BYTES, uploads } from "../base/memory/upload-budget.ts";
+import type { Upload, UploadRefusal } from "../base/memory/upload-budget.ts";
 import { FrameGate } from "./frame-gate.ts";
 import type { ReadMode } from "./frame-gate.ts";
 import { CLOSE_TOO_LARGE, CLOSE_TRY_LATER } from "./rejections.ts";

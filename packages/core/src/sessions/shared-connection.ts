@@ -23,7 +23,7 @@ import type { SubscriberId } from "@yarrow/replica";
 import type { AskingRequest } from "../api/auth.ts";
 import type { Grant } from "../auth/authorize.ts";
 import { TOO_MANY_ATTEMPTS } from "../auth/failed-attempts.ts";
-import { nameProblem } from "../base/document-name.ts";
+import { nameProblem } from "../base/text/document-name.ts";
 import { spaceOf } from "../scopes/space-name.ts";
 import type { Authentication } from "./authentication.ts";
 import { Channel, closePayload } from "./channel.ts";

@@ -1,7 +1,7 @@
 /** Finds the running replicas behind a public `Peer`, which exposes none of their parts. */
 import { YarrowError } from "@yarrow/protocol";
 import type { Replica } from "@yarrow/replica";
-import type { Scheduler } from "../base/scheduler.ts";
+import type { Scheduler } from "../base/time/scheduler.ts";
 import type { Loop } from "../engine/loop.ts";
 import type { Consumers } from "../features/consumers/consumers.ts";
 import type { Directory } from "../spaces/directory.ts";

@@ -9,10 +9,10 @@
 import { YarrowError } from "@yarrow/protocol";
 import type { Peer } from "../api/peer.ts";
 import type { SettledOptions } from "../api/settled.ts";
-import { clearTimeout, setTimeout, sleep } from "../base/background.ts";
+import { clearTimeout, setTimeout, sleep } from "../base/time/background.ts";
 import { SETTLED_TIMEOUT_MS } from "../base/limits.ts";
-import { performance } from "../base/performance.ts";
-import { unlessAborted } from "../base/unless-aborted.ts";
+import { performance } from "../base/time/performance.ts";
+import { unlessAborted } from "../base/concurrency/unless-aborted.ts";
 import { checkTimeout } from "../documents/fresh-reads.ts";
 import { TIMER_MS_MAX } from "../engine/loop.ts";
 import { unexchanged } from "./exchange.ts";

@@ -1,8 +1,8 @@
 /** The status of a host: a summary of each space, totals, and the problems of all of them. */
 import type { SpaceStatus } from "../api/spaces.ts";
 import type { PeerStatus } from "../api/status.ts";
-import { overallState } from "../base/demotion-state.ts";
-import type { Problem } from "../base/problems.ts";
+import { overallState } from "../base/monitoring/demotion-state.ts";
+import type { Problem } from "../base/monitoring/problems.ts";
 import { combineRoots } from "../scopes/combine.ts";
 import type { Directory } from "./directory.ts";
 import { describeUncopied } from "./old-copies.ts";

@@ -1,7 +1,7 @@
 /** Routes authorized HTTP requests, and the bridge, to spaces. */
 import type { IncomingMessage } from "node:http";
 import { YarrowError } from "@yarrow/protocol";
-import { answerJson, answerPlainly, targetOf } from "../base/http-messages.ts";
+import { answerJson, answerPlainly, targetOf } from "../base/network/http-messages.ts";
 import { OPERATIONS } from "../scopes/operations.ts";
 import type { Operation } from "../scopes/operations.ts";
 import { spaceOf } from "../scopes/space-name.ts";

@@ -8,7 +8,7 @@ import { isAlive, lastErasure, YarrowError } from "@yarrow/protocol";
 import { withoutRenames } from "@yarrow/replica";
 import type { EraseReport } from "../api/documents.ts";
 import type { Peer } from "../api/peer.ts";
-import type { LogLine } from "../base/log.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
 import type { PeerBackend } from "../server/hosting.ts";
 
 type Side = Pick<PeerBackend, "erasures" | "eraseWithRow" | "finishErasure" | "peer">;

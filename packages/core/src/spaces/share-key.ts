@@ -4,9 +4,9 @@
  */
 import fs from "node:fs";
 import path from "node:path";
-import { renameSync } from "../base/held-files.ts";
-import type { LogLine } from "../base/log.ts";
-import { replaceFile } from "../base/private-file.ts";
+import { renameSync } from "../base/files/held-files.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
+import { replaceFile } from "../base/files/private-file.ts";
 import { KEY_FILE } from "../members/credentials.ts";
 
 const REPLACED =

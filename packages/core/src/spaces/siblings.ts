@@ -6,7 +6,7 @@
  * A sibling's address grants nothing. The space admits the peer there as it would any other.
  */
 import type { Fact } from "@yarrow/replica";
-import { setImmediate } from "../base/background.ts";
+import { setImmediate } from "../base/time/background.ts";
 import { isNotHosted } from "../links/not-hosted.ts";
 import type { PeerBackend } from "../server/hosting.ts";
 import type { Directory } from "./directory.ts";

@@ -1,7 +1,7 @@
 /** Applies a list of spaces: starts the new ones, stops the removed ones, and updates or restarts the changed ones. */
-import { atMost } from "../base/at-most.ts";
-import { nextTurn } from "../base/background.ts";
-import type { Delays } from "../base/delays.ts";
+import { atMost } from "../base/concurrency/at-most.ts";
+import { nextTurn } from "../base/time/background.ts";
+import type { Delays } from "../base/time/delays.ts";
 import type { Directory } from "./directory.ts";
 import type { Space, SpacePlan } from "./space.ts";
 

@@ -6,11 +6,11 @@
  */
 import { YarrowError } from "@yarrow/protocol";
 import type { Role } from "@yarrow/protocol";
-import { clearTimeout, setTimeout, withoutContext } from "../base/background.ts";
+import { clearTimeout, setTimeout, withoutContext } from "../base/time/background.ts";
 import type { Peer } from "../api/peer.ts";
 import type { SpaceStatus } from "../api/spaces.ts";
-import { messageOf } from "../base/error-message.ts";
-import type { LogLine } from "../base/log.ts";
+import { messageOf } from "../base/errors/error-message.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
 import type { Hosting, PeerBackend } from "../server/hosting.ts";
 
 /** The delay before a failed space is tried again starts here and doubles. */

@@ -1,8 +1,8 @@
 /** Startup checks that run before the store is opened: SQLite version, file permissions and free disk space. */
 import fs from "node:fs";
 import { YarrowError } from "@yarrow/protocol";
-import { ownName, explainDeniedAccess } from "../base/file-owner.ts";
-import { shellQuote } from "../base/shell-quote.ts";
+import { ownName, explainDeniedAccess } from "../base/files/file-owner.ts";
+import { shellQuote } from "../base/errors/shell-quote.ts";
 
 /**
  * The free space required to start a new replica, backup or restore. Existing data can still be read below it. Lower:

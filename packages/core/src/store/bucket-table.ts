@@ -4,8 +4,8 @@
  */
 import type { NodePath } from "@yarrow/protocol";
 import type { BucketRow } from "@yarrow/replica";
-import type { Cache } from "../base/cache.ts";
-import type { SpaceCaches } from "../base/space-caches.ts";
+import type { Cache } from "../base/caches/cache.ts";
+import type { SpaceCaches } from "../base/caches/space-caches.ts";
 import { checked, checksumOf, textSeed } from "./checksum.ts";
 import type { Command, Connection, Query } from "./connection.ts";
 

@@ -5,8 +5,8 @@
 import fs from "node:fs";
 import path from "node:path";
 import { BroadcastChannel } from "node:worker_threads";
-import { removeSync } from "../base/held-files.ts";
-import { createDataFile } from "../base/private-file.ts";
+import { removeSync } from "../base/files/held-files.ts";
+import { createDataFile } from "../base/files/private-file.ts";
 import { META_COPY_FILE } from "./meta-copy.ts";
 
 const DAMAGE_MARK = "repair-needed";

@@ -2,7 +2,7 @@
 import fs from "node:fs";
 import path from "node:path";
 import { YarrowError } from "@yarrow/protocol";
-import { shellQuote } from "../base/shell-quote.ts";
+import { shellQuote } from "../base/errors/shell-quote.ts";
 
 export const DATABASE_FILE = "yarrow.db";
 /** Locked while a process uses the folder. */

@@ -1,6 +1,6 @@
 /** Polls a full disk for free space, so that the status shows the recovery before the next client writes. */
-import type { LogLine } from "../base/log.ts";
-import { onInterval } from "../base/shared-timer.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
+import { onInterval } from "../base/time/shared-timer.ts";
 import type { SqliteStore } from "./sqlite-store.ts";
 
 const POLL_MS = 5_000;

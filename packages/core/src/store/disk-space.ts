@@ -9,8 +9,8 @@
 import fs from "node:fs";
 import { YarrowError } from "@yarrow/protocol";
 import { DISK_LOW_BYTES, DISK_LOW_SHARE, DISK_RESERVE_BYTES, DISK_RESERVE_SHARE } from "../base/limits.ts";
-import type { Problems } from "../base/problems.ts";
-import { onInterval } from "../base/shared-timer.ts";
+import type { Problems } from "../base/monitoring/problems.ts";
+import { onInterval } from "../base/time/shared-timer.ts";
 import { blockBytesOf } from "./boot-check.ts";
 import { evictOldest } from "./expendable-files.ts";
 

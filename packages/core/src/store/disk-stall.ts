@@ -5,7 +5,7 @@
  * It counts timer ticks during one sync instead of reading a clock. A machine that wakes from sleep, or a process that
  * was stopped, sees one tick however long it was away.
  */
-import { onInterval } from "../base/shared-timer.ts";
+import { onInterval } from "../base/time/shared-timer.ts";
 import type { SyncSchedule } from "./sync-schedule.ts";
 
 /** Clients and anonymous health checks see this text. */

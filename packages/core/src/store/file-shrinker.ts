@@ -11,7 +11,7 @@ import fs from "node:fs";
 import path from "node:path";
 import { YarrowError } from "@yarrow/protocol";
 import { StoreFullError } from "@yarrow/replica";
-import { sleep } from "../base/background.ts";
+import { sleep } from "../base/time/background.ts";
 import type { Connection } from "./connection.ts";
 import { requestConversion } from "./conversion.ts";
 import { borrowReservedSpace } from "./reserved-space.ts";

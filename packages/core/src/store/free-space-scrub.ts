@@ -12,7 +12,7 @@
  *    first remains.
  */
 import fs from "node:fs";
-import { performance } from "../base/performance.ts";
+import { performance } from "../base/time/performance.ts";
 import { readTreePage } from "./tree-page.ts";
 import type { Chain } from "./tree-page.ts";
 

@@ -1,7 +1,7 @@
 /** Finds out whether a data folder is in use without trying its lock, which could keep a peer from starting. */
 import fs from "node:fs";
 import path from "node:path";
-import { OPEN_UNSHARED } from "../base/windows-access.ts";
+import { OPEN_UNSHARED } from "../base/files/windows-access.ts";
 import { LOCK_FILE } from "./database-file.ts";
 
 const LSOF_TIMEOUT_MS = 5_000;

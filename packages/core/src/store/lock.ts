@@ -9,7 +9,7 @@ import Database from "better-sqlite3";
 import { YarrowError } from "@yarrow/protocol";
 import { LOCK_FILE } from "./database-file.ts";
 import { descriptorOf } from "./open-files.ts";
-import { createDataFile } from "../base/private-file.ts";
+import { createDataFile } from "../base/files/private-file.ts";
 
 export interface FolderLock {
   release(): void;

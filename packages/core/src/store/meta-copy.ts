@@ -8,8 +8,8 @@
  */
 import fs from "node:fs";
 import path from "node:path";
-import { removeSync } from "../base/held-files.ts";
-import { replaceFile } from "../base/private-file.ts";
+import { removeSync } from "../base/files/held-files.ts";
+import { replaceFile } from "../base/files/private-file.ts";
 import { textSeed } from "./checksum.ts";
 import type { Connection } from "./connection.ts";
 

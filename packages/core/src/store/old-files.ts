@@ -4,8 +4,8 @@
  */
 import fs from "node:fs";
 import path from "node:path";
-import { removeSync, renameSync } from "../base/held-files.ts";
-import { syncFolder } from "../base/private-file.ts";
+import { removeSync, renameSync } from "../base/files/held-files.ts";
+import { syncFolder } from "../base/files/private-file.ts";
 import { databaseFile } from "./database-file.ts";
 
 const SUFFIXES = ["", "-wal"];

@@ -11,7 +11,7 @@ import { clearMarks, wasUsed } from "./damage-mark.ts";
 import { databaseFile, LOCK_FILE, refuseHalfRestored } from "./database-file.ts";
 import { lockFolders } from "./lock.ts";
 import { migrate } from "./migrations.ts";
-import { createDataFile, createDataFolder } from "../base/private-file.ts";
+import { createDataFile, createDataFolder } from "../base/files/private-file.ts";
 import { settleRepair } from "./repaired-file.ts";
 import { openWithReservedSpace } from "./reserved-space.ts";
 import { sharePageCache } from "./shared-page-cache.ts";

@@ -7,8 +7,8 @@
  */
 import fs from "node:fs";
 import path from "node:path";
-import { removeSync, renameSync } from "../base/held-files.ts";
-import { createDataFile, syncFolder } from "../base/private-file.ts";
+import { removeSync, renameSync } from "../base/files/held-files.ts";
+import { createDataFile, syncFolder } from "../base/files/private-file.ts";
 import { withdrawRepairRequest } from "./damage-mark.ts";
 import { retain } from "./old-files.ts";
 

@@ -7,9 +7,9 @@ import { randomBytes } from "node:crypto";
 import fs from "node:fs";
 import path from "node:path";
 import { YarrowError } from "@yarrow/protocol";
-import { removeSync } from "../base/held-files.ts";
+import { removeSync } from "../base/files/held-files.ts";
 import { blockBytesOf, FREE_BYTES_MIN, readFreeBytes } from "./boot-check.ts";
-import { giveToOwner } from "../base/private-file.ts";
+import { giveToOwner } from "../base/files/private-file.ts";
 
 const FILE = "spare-room";
 /** The disk space reserved for starting on a full disk. Lower: SQLite may fail to open there. */

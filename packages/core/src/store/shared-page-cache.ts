@@ -1,7 +1,7 @@
 /** Divides SQLite's page cache among the long-lived connections of a thread. The system's file cache backs it. */
 import type Database from "better-sqlite3";
-import { SharedBudget, budgetOf } from "../base/memory-budget.ts";
-import { lowestMemoryLimit } from "../base/memory-limit.ts";
+import { SharedBudget, budgetOf } from "../base/memory/memory-budget.ts";
+import { lowestMemoryLimit } from "../base/memory/memory-limit.ts";
 
 /** The driver's default, which a connection keeps while its thread has only a few and memory is not limited. */
 const CACHE_KIB = 16_000;

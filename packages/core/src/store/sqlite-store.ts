@@ -29,7 +29,7 @@ import type {
   StoreCounts,
 } from "@yarrow/replica";
 import { StoreFullError } from "@yarrow/replica";
-import { SpaceCaches, closeTaskCaches } from "../base/space-caches.ts";
+import { SpaceCaches, closeTaskCaches } from "../base/caches/space-caches.ts";
 import type { ClockGap } from "./clock-gap-row.ts";
 import { BucketTable } from "./bucket-table.ts";
 import { Checkpointer } from "./checkpointer.ts";

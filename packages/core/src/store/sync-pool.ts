@@ -9,11 +9,11 @@
  * and never a worker. The archive thread has its own copy of this module, and makes only side syncs.
  */
 import fs from "node:fs";
-import { setTimeout } from "../base/background.ts";
-import { READY } from "../base/child-channel.ts";
-import type { Child } from "../base/child.ts";
-import { libuvThreads } from "../base/libuv-threads.ts";
-import { startInlineThread } from "../base/start-thread.ts";
+import { setTimeout } from "../base/time/background.ts";
+import { READY } from "../base/threads/child-channel.ts";
+import type { Child } from "../base/threads/child.ts";
+import { libuvThreads } from "../base/threads/libuv-threads.ts";
+import { startInlineThread } from "../base/threads/start-thread.ts";
 
 /** Workers are added until this many syncs can run at once. Each takes about 10 MiB. */
 const PARALLEL_SYNCS = 19;

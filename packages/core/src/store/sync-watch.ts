@@ -1,6 +1,6 @@
 /** Reports a disk that has stopped responding. The peer itself keeps answering, so nothing else would show it. */
-import type { Problems } from "../base/problems.ts";
-import { onInterval } from "../base/shared-timer.ts";
+import type { Problems } from "../base/monitoring/problems.ts";
+import { onInterval } from "../base/time/shared-timer.ts";
 import type { SyncSchedule } from "./sync-schedule.ts";
 
 /** A sync that takes this long is reported. It is also the polling interval. */

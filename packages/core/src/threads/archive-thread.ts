@@ -10,13 +10,13 @@ import { openObjectStore } from "../archive/object-store/open-object-store.ts";
 import { probeArchive } from "../archive/open-archive.ts";
 import type { ProbeArchive } from "../archive/open-archive.ts";
 import { describeFailure } from "../backup/run-backup.ts";
-import type { ThreadData } from "../base/child-channel.ts";
-import { collectWhenIdle } from "../base/idle-gc.ts";
-import { lowerThreadPriority } from "../base/lower-priority.ts";
-import { serveTenants } from "../base/shared-thread.ts";
-import type { Tenant } from "../base/shared-thread.ts";
-import { SpaceCaches } from "../base/space-caches.ts";
-import { Authorities, setDefaultAuthorities } from "../base/trusted-authorities.ts";
+import type { ThreadData } from "../base/threads/child-channel.ts";
+import { collectWhenIdle } from "../base/memory/idle-gc.ts";
+import { lowerThreadPriority } from "../base/threads/lower-priority.ts";
+import { serveTenants } from "../base/threads/shared-thread.ts";
+import type { Tenant } from "../base/threads/shared-thread.ts";
+import { SpaceCaches } from "../base/caches/space-caches.ts";
+import { Authorities, setDefaultAuthorities } from "../base/network/trusted-authorities.ts";
 import { withSnapshot } from "../store/snapshots.ts";
 
 /** How often to check whether a folder that is isolated or in its initial sync can be archived yet. */

@@ -1,7 +1,7 @@
 /** Runs one long job and returns its result, on whichever thread calls it. */
 import { YarrowError } from "@yarrow/protocol";
 import { doWork } from "@yarrow/replica/content";
-import { messageOf } from "../base/error-message.ts";
+import { messageOf } from "../base/errors/error-message.ts";
 import { describe } from "../documents/describe.ts";
 import type { Job, JobResult, TaskModule, TaskResult, TaskWork } from "../engine/jobs.ts";
 import type { Tasks } from "../engine/tasks.ts";

@@ -4,10 +4,10 @@
  */
 import { Socket } from "node:net";
 import os from "node:os";
-import { ANSWERS_DESCRIPTOR, JOBS_DESCRIPTOR, pipeChannel, serveJobs } from "../base/child-channel.ts";
-import type { Send } from "../base/child-channel.ts";
-import { privateBytesOf } from "../base/memory-limit.ts";
-import { startThread } from "../base/start-thread.ts";
+import { ANSWERS_DESCRIPTOR, JOBS_DESCRIPTOR, pipeChannel, serveJobs } from "../base/threads/child-channel.ts";
+import type { Send } from "../base/threads/child-channel.ts";
+import { privateBytesOf } from "../base/memory/memory-limit.ts";
+import { startThread } from "../base/threads/start-thread.ts";
 import { QUERY_MEMORY_BYTES_MAX } from "../features/query/query-limits.ts";
 import { runQuery } from "../features/query/run-query.ts";
 import type { QueryJob } from "../features/query/run-query.ts";

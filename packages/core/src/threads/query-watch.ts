@@ -5,7 +5,7 @@
 import { writeSync } from "node:fs";
 import { performance } from "node:perf_hooks";
 import { workerData } from "node:worker_threads";
-import type { ThreadData } from "../base/child-channel.ts";
+import type { ThreadData } from "../base/threads/child-channel.ts";
 import { OUT_OF_MEMORY_LINE } from "../features/query/out-of-memory.ts";
 import type { QueryWatch } from "./query-process.ts";
 

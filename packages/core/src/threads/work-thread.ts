@@ -4,11 +4,11 @@
  */
 import { getHeapStatistics } from "node:v8";
 import type { HeapInfo } from "node:v8";
-import { serveJobs } from "../base/child-channel.ts";
-import { collectWhenIdle } from "../base/idle-gc.ts";
+import { serveJobs } from "../base/threads/child-channel.ts";
+import { collectWhenIdle } from "../base/memory/idle-gc.ts";
 import { WORK_BATCH_MS, WORK_SPENT_HEAP_MIB, WORK_STANDBY_HEAP_MIB } from "../base/limits.ts";
-import { lowerThreadPriority } from "../base/lower-priority.ts";
-import { closeTaskCaches } from "../base/space-caches.ts";
+import { lowerThreadPriority } from "../base/threads/lower-priority.ts";
+import { closeTaskCaches } from "../base/caches/space-caches.ts";
 import type { WorkAnswer } from "../engine/shared-workers.ts";
 import type { Batch, BatchResult, CloseFolder, Job, JobResult } from "../engine/jobs.ts";
 import { closeConnectionTo, keepConnectionTo } from "../store/kept-connection.ts";

@@ -13,7 +13,7 @@ import { withSnapshot } from "../../src/store/snapshots.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { archived, turn, write } from "./archived.ts";
 import { MemoryStore } from "./memory-store.ts";
-import { Scheduler } from "../../src/base/scheduler.ts";
+import { Scheduler } from "../../src/base/time/scheduler.ts";
 
 it("[ARC8] changes that left the history before they were archived are reported as a gap, and no document is missing", async () => {
   const folder = temporaryFolder();

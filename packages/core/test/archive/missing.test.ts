@@ -13,7 +13,7 @@ import { openObjectStore } from "../../src/archive/object-store/open-object-stor
 import { listArchived, restoreArchive, verifyArchive } from "../../src/archive/offline.ts";
 import { showArchived } from "../../src/archive/show-archived.ts";
 import { writeBase } from "../../src/archive/write-base.ts";
-import { performance } from "../../src/base/performance.ts";
+import { performance } from "../../src/base/time/performance.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { archived, turn, write } from "./archived.ts";
 import { QUICK_ARCHIVE } from "../delays.ts";

@@ -8,7 +8,7 @@ import { ArchiveReader } from "../../src/archive/archive-reader.ts";
 import { Archiver } from "../../src/archive/archiver.ts";
 import { listContents } from "../../src/archive/contents.ts";
 import { restoreArchive } from "../../src/archive/offline.ts";
-import { performance } from "../../src/base/performance.ts";
+import { performance } from "../../src/base/time/performance.ts";
 import { rootsEqual, settle, startLine, startPeer, temporaryFolder, until } from "../peers.ts";
 import { archived, turn, write } from "./archived.ts";
 import { MemoryStore } from "./memory-store.ts";

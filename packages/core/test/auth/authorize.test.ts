@@ -1,6 +1,6 @@
 /** What the program's `authorize` is asked, and what becomes of all that it may answer. */
 import { describe, expect, it } from "vitest";
-import type { LogLine } from "../../src/base/log.ts";
+import type { LogLine } from "../../src/base/monitoring/log.ts";
 import { Authorizer, readToken } from "../../src/auth/authorize.ts";
 import type { Authorize, AuthorizeQuestion } from "../../src/api/auth.ts";
 

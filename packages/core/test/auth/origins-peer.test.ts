@@ -5,7 +5,7 @@ import { LINK_SUBPROTOCOL } from "@yarrow/protocol";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
 import type { Peer } from "../../src/api/peer.ts";
-import type { LogLine } from "../../src/base/log.ts";
+import type { LogLine } from "../../src/base/monitoring/log.ts";
 import { startPeer, temporaryFolder } from "../peers.ts";
 
 const FOREIGN = "https://other-site.example";

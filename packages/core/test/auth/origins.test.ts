@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { normalOrigin, OriginGuard } from "../../src/auth/origins.ts";
 import type { OriginPolicy } from "../../src/auth/origins.ts";
-import type { LogLine } from "../../src/base/log.ts";
+import type { LogLine } from "../../src/base/monitoring/log.ts";
 
 const NEW: OriginPolicy = { allowOrigins: undefined, insecure: false, isOpen: false };
 const HERE = "127.0.0.1:4321";

@@ -5,7 +5,7 @@ import { expect, it } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { restoreBackup, restorePast, verifyBackup } from "../../src/backup/offline.ts";
 import type { Peer } from "../../src/api/peer.ts";
-import type { LogLine } from "../../src/base/log.ts";
+import type { LogLine } from "../../src/base/monitoring/log.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";
 
 async function write(peer: Peer, text: string): Promise<void> {

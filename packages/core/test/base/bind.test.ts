@@ -3,8 +3,8 @@ import { createServer } from "node:http";
 import type { Server } from "node:http";
 import { networkInterfaces } from "node:os";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { bind } from "../../src/base/bind.ts";
-import type { HostPort } from "../../src/base/host-port.ts";
+import { bind } from "../../src/base/network/bind.ts";
+import type { HostPort } from "../../src/base/network/host-port.ts";
 import { Listener } from "../../src/server/listener.ts";
 import { startPeer } from "../peers.ts";
 

@@ -1,8 +1,8 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { cacheBudgetOf, setCacheBudgets } from "../../src/base/cache-accounts.ts";
-import { CACHE_KINDS } from "../../src/base/cache-kinds.ts";
-import { Cache } from "../../src/base/cache.ts";
-import { performance } from "../../src/base/performance.ts";
+import { cacheBudgetOf, setCacheBudgets } from "../../src/base/caches/cache-accounts.ts";
+import { CACHE_KINDS } from "../../src/base/caches/cache-kinds.ts";
+import { Cache } from "../../src/base/caches/cache.ts";
+import { performance } from "../../src/base/time/performance.ts";
 import { openCaches } from "../caches.ts";
 
 const MIB = 2 ** 20;

@@ -3,7 +3,7 @@ import { X509Certificate } from "node:crypto";
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { Certificate } from "../../src/base/certificate.ts";
+import { Certificate } from "../../src/base/network/certificate.ts";
 import { makeAuthority, openssl } from "../certificates.ts";
 
 const DAY_MS = 86_400_000;

@@ -1,7 +1,7 @@
 import { PassThrough } from "node:stream";
 import { expect, test, vi } from "vitest";
-import { pipeChannel } from "../../src/base/child-channel.ts";
-import { startInlineThread } from "../../src/base/start-thread.ts";
+import { pipeChannel } from "../../src/base/threads/child-channel.ts";
+import { startInlineThread } from "../../src/base/threads/start-thread.ts";
 
 /** Starts a thread that runs `code` for each message. */
 const start = (code) =>

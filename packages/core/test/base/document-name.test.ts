@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { nameFromPath, nameProblem } from "../../src/base/document-name.ts";
+import { nameFromPath, nameProblem } from "../../src/base/text/document-name.ts";
 
 describe("nameFromPath", () => {
   it.each([

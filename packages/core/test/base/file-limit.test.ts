@@ -1,7 +1,7 @@
 import fs from "node:fs";
 import { devNull } from "node:os";
 import { expect, it, onTestFinished } from "vitest";
-import { FileLimit } from "../../src/base/file-limit.ts";
+import { FileLimit } from "../../src/base/files/file-limit.ts";
 
 it("the last files are kept from browsers, and the very last from every connection", () => {
   const opened: number[] = [];

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { HookErrors, hookErrorLine, hookErrorMessage } from "../../src/base/hook-errors.ts";
+import { HookErrors, hookErrorLine, hookErrorMessage } from "../../src/base/monitoring/hook-errors.ts";
 
 const LINE = { level: "error", message: "the hook failed", fields: { name: "a" } } as const;
 const fieldsOf = (thrown, secrets?) => hookErrorLine(LINE, thrown, secrets).fields;

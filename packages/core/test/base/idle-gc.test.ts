@@ -1,6 +1,6 @@
 import { performance } from "node:perf_hooks";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { collectWhenCalm } from "../../src/base/idle-gc.ts";
+import { collectWhenCalm } from "../../src/base/memory/idle-gc.ts";
 
 it("collects once the heap has grown and the thread has been idle for 40 s, at most once in ten minutes", () => {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });

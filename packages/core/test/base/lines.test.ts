@@ -1,6 +1,6 @@
 import { PassThrough } from "node:stream";
 import { expect, it } from "vitest";
-import { linesOf } from "../../src/base/lines.ts";
+import { linesOf } from "../../src/base/text/lines.ts";
 
 it("ends a line only at a line feed, wherever a chunk ends", async () => {
   const lines = ["Desk\u2028lamp\u2029", "", "é\u0085😀"];

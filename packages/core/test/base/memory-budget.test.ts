@@ -1,6 +1,6 @@
 import { createConfig, REPLICA_DEFAULTS } from "@yarrow/replica";
 import { expect, it } from "vitest";
-import { budgetOf, replicaBudgets } from "../../src/base/memory-budget.ts";
+import { budgetOf, replicaBudgets } from "../../src/base/memory/memory-budget.ts";
 
 const MIB = 1024 * 1024;
 

@@ -6,10 +6,10 @@ import { runInNewContext } from "node:vm";
 import { afterEach, expect, test, vi } from "vitest";
 import * as Y from "yjs";
 import { LONG } from "../../../../scripts/test/rounds.ts";
-import { loadedDocuments } from "../../src/base/loaded-documents.ts";
-import { budgetOf } from "../../src/base/memory-budget.ts";
-import { hardMemoryLimit } from "../../src/base/memory-limit.ts";
-import { childProcesses, memoryTest } from "../../src/base/thread-memory.ts";
+import { loadedDocuments } from "../../src/base/memory/loaded-documents.ts";
+import { budgetOf } from "../../src/base/memory/memory-budget.ts";
+import { hardMemoryLimit } from "../../src/base/memory/memory-limit.ts";
+import { childProcesses, memoryTest } from "../../src/base/threads/thread-memory.ts";
 import { streamBudget } from "../../src/features/content/stream-budget.ts";
 import { startPeer, until } from "../peers.ts";
 

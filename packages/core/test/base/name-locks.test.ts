@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { nextTurn } from "../../src/base/background.ts";
-import { NameLocks } from "../../src/base/name-locks.ts";
+import { nextTurn } from "../../src/base/time/background.ts";
+import { NameLocks } from "../../src/base/concurrency/name-locks.ts";
 
 it("grants a lock in order and to one holder, also after an early release and a cancelled wait", async () => {
   const [locks, waiting, holders] = [new NameLocks(), new AbortController(), new Map()];

@@ -1,7 +1,7 @@
 import fs from "node:fs";
 import path from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
-import { createPrivateFolder, replaceFile, syncFolder } from "../../src/base/private-file.ts";
+import { createPrivateFolder, replaceFile, syncFolder } from "../../src/base/files/private-file.ts";
 import { makeTemporaryFolder } from "../store/temporary-folder.ts";
 
 afterEach(() => void vi.restoreAllMocks());

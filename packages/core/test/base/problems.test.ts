@@ -3,10 +3,10 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { AdminAddress } from "../../src/http/admin-address.ts";
-import { Problems } from "../../src/base/problems.ts";
+import { Problems } from "../../src/base/monitoring/problems.ts";
 import type { Sources } from "../../src/http/route.ts";
 import { watchDiskSpace } from "../../src/store/disk-space-watch.ts";
-import type { LogLine } from "../../src/base/log.ts";
+import type { LogLine } from "../../src/base/monitoring/log.ts";
 import { startPeer, until } from "../peers.ts";
 
 /** Time is the test's, sockets are not. */

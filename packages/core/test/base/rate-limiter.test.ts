@@ -1,7 +1,7 @@
 /** What somebody may use within a time, and how it comes back. */
 import { expect, it, onTestFinished, vi } from "vitest";
-import { performance } from "../../src/base/performance.ts";
-import { RateLimiter } from "../../src/base/rate-limiter.ts";
+import { performance } from "../../src/base/time/performance.ts";
+import { RateLimiter } from "../../src/base/concurrency/rate-limiter.ts";
 import { SIGN_IN_FAILURES_MAX } from "../../src/base/limits.ts";
 import { FailedAttempts } from "../../src/auth/failed-attempts.ts";
 

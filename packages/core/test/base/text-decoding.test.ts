@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parseTrust, TrustedKeys } from "../../src/members/credentials.ts";
-import { decodeSavedText, SavedTextDecoder } from "../../src/base/text-decoding.ts";
+import { decodeSavedText, SavedTextDecoder } from "../../src/base/text/text-decoding.ts";
 import { temporaryFolder } from "../peers.ts";
 
 const TEXT = "a: Zürich 🦋\r\nb: 1\n";

@@ -6,7 +6,7 @@ import { createServer as createTlsServer } from "node:tls";
 import { LINK_SUBPROTOCOL } from "@yarrow/protocol";
 import { expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
-import { CONNECTIONS_PER_TURN_MAX, inTurn } from "../../src/base/turns.ts";
+import { CONNECTIONS_PER_TURN_MAX, inTurn } from "../../src/base/concurrency/turns.ts";
 import { ProtocolSniffer } from "../../src/server/protocol-sniffer.ts";
 import { startPeer, until } from "../peers.ts";
 

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { unlessAborted } from "../../src/base/unless-aborted.ts";
+import { unlessAborted } from "../../src/base/concurrency/unless-aborted.ts";
 
 it("leaves no rejection unhandled if the signal has already aborted", async () => {
   const onUnhandled = vi.fn<() => void>();

@@ -4,10 +4,10 @@ import fs from "node:fs";
 import path from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { canWriteTo, lookAtFolder } from "../../src/backup/hand-over.ts";
-import { removeSync } from "../../src/base/held-files.ts";
-import { createDataFolder } from "../../src/base/private-file.ts";
-import { shellQuote } from "../../src/base/shell-quote.ts";
-import { restrictAccess } from "../../src/base/windows-access.ts";
+import { removeSync } from "../../src/base/files/held-files.ts";
+import { createDataFolder } from "../../src/base/files/private-file.ts";
+import { shellQuote } from "../../src/base/errors/shell-quote.ts";
+import { restrictAccess } from "../../src/base/files/windows-access.ts";
 import { makeTemporaryFolder } from "../store/temporary-folder.ts";
 
 beforeEach(() => void vi.spyOn(process, "platform", "get").mockReturnValue("win32"));

@@ -2,7 +2,7 @@
 import type { Fact } from "@yarrow/replica";
 import { describe, expect, it } from "vitest";
 import { FactLog } from "../../src/engine/fact-log.ts";
-import type { LogLine } from "../../src/base/log.ts";
+import type { LogLine } from "../../src/base/monitoring/log.ts";
 
 const MINUTE = 60_000;
 

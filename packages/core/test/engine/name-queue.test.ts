@@ -1,8 +1,8 @@
 /** The queue of names on a real store, with handlers that the test controls. */
 import { YarrowError } from "@yarrow/protocol";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { Problems } from "../../src/base/problems.ts";
-import { Scheduler } from "../../src/base/scheduler.ts";
+import { Problems } from "../../src/base/monitoring/problems.ts";
+import { Scheduler } from "../../src/base/time/scheduler.ts";
 import { NameQueue } from "../../src/engine/name-queue.ts";
 import { startOnStore } from "../peer-on-store.ts";
 import { temporaryFolder, until } from "../peers.ts";

@@ -1,7 +1,7 @@
 /** What browsers, health checks and embedders see of a peer that is yet to be filled. */
 import { expect, it } from "vitest";
 import type { Peer } from "../../src/api/peer.ts";
-import type { LogLine } from "../../src/base/log.ts";
+import type { LogLine } from "../../src/base/monitoring/log.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { connectClient, RELEASES } from "../stock-client.ts";
 import type { Release } from "../stock-client.ts";

@@ -1,8 +1,8 @@
 import { describe, expect, it, vi } from "vitest";
-import { createCounters } from "../../src/base/counters.ts";
+import { createCounters } from "../../src/base/monitoring/counters.ts";
 import type { Batch } from "../../src/engine/loop.ts";
 import { Loop } from "../../src/engine/loop.ts";
-import type { LogLine } from "../../src/base/log.ts";
+import type { LogLine } from "../../src/base/monitoring/log.ts";
 import { LOOP_BLOCKED_MS } from "../../src/base/limits.ts";
 import { Watchdog } from "../../src/engine/watchdog.ts";
 

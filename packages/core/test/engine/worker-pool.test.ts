@@ -5,7 +5,7 @@ import type { Worker } from "node:worker_threads";
 import { beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
 import { LONG } from "../../../../scripts/test/rounds.ts";
-import { Child } from "../../src/base/child.ts";
+import { Child } from "../../src/base/threads/child.ts";
 import { WORK_IDLE_MS, WORK_SMALL_BYTES_MAX, WORK_STANDBY_MS } from "../../src/base/limits.ts";
 import { WorkerPool } from "../../src/engine/worker-pool.ts";
 import type { PoolOptions } from "../../src/engine/worker-pool.ts";

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { StoreFailedError } from "@yarrow/replica";
 import * as Y from "yjs";
-import { limitCacheEntries } from "../../src/base/cache-accounts.ts";
+import { limitCacheEntries } from "../../src/base/caches/cache-accounts.ts";
 import { createPeer } from "../../src/create-peer.ts";
 import { Features } from "../../src/features.ts";
 import { SqliteStore } from "../../src/store/sqlite-store.ts";

@@ -6,7 +6,7 @@ import type { Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { windowsPathProblem } from "../../src/base/windows-path.ts";
+import { windowsPathProblem } from "../../src/base/files/windows-path.ts";
 import { authenticatePipe, PipeGuard } from "../../src/http/control-pipe.ts";
 
 const secret = randomBytes(32);

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { Server, request } from "node:http";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { uploads } from "../../src/base/upload-budget.ts";
+import { uploads } from "../../src/base/memory/upload-budget.ts";
 import { startWithDocument } from "../features/files/helpers.ts";
 import { until } from "../peers.ts";
 

@@ -3,8 +3,8 @@ import { Authorizer } from "../../src/auth/authorize.ts";
 import { mayUseCookies } from "../../src/auth/origins.ts";
 import { REVOCATION_PAUSES_MS } from "../../src/auth/repeated-revocations.ts";
 import { authorizeByUrl } from "../../src/auth/url-authorize.ts";
-import { Problems } from "../../src/base/problems.ts";
-import { defaultAuthorities } from "../../src/base/trusted-authorities.ts";
+import { Problems } from "../../src/base/monitoring/problems.ts";
+import { defaultAuthorities } from "../../src/base/network/trusted-authorities.ts";
 import { startPeer, until } from "../peers.ts";
 import { caller, openTab, startApplication, statusOf, syncedTab } from "./application.ts";
 

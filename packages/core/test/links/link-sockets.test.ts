@@ -7,9 +7,9 @@ import { afterEach, describe, expect, it } from "vitest";
 import type { WebSocket } from "ws";
 import { freePort } from "../../../../scripts/test/free-port.ts";
 import { LONG } from "../../../../scripts/test/rounds.ts";
-import { createCounters } from "../../src/base/counters.ts";
+import { createCounters } from "../../src/base/monitoring/counters.ts";
 import { LINK_BUFFER_BYTES_MAX, LINK_CONGESTED_BYTES, LINK_HANDSHAKES_MAX } from "../../src/base/limits.ts";
-import { Problems } from "../../src/base/problems.ts";
+import { Problems } from "../../src/base/monitoring/problems.ts";
 import { LinkSockets } from "../../src/links/link-sockets.ts";
 import { Listener } from "../../src/server/listener.ts";
 

@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { formatKey, parseTrust, readPublicKey, TrustedKeys } from "../../src/members/credentials.ts";
 import type { Peer } from "../../src/api/peer.ts";
-import type { LogLine } from "../../src/base/log.ts";
+import type { LogLine } from "../../src/base/monitoring/log.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";
 
 const KEY = `ed25519:${Buffer.alloc(32, 7).toString("base64url")}`;

@@ -7,7 +7,7 @@ import { describe, expect, it } from "vitest";
 import { parseInvitation, writeInvitation } from "../../src/members/invitation.ts";
 import type { Invitation } from "../../src/members/invitation.ts";
 import { Members } from "../../src/members/members.ts";
-import type { LogLine } from "../../src/base/log.ts";
+import type { LogLine } from "../../src/base/monitoring/log.ts";
 import { temporaryFolder } from "../peers.ts";
 import { TestOwner } from "./owner.ts";
 

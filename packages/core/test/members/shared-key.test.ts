@@ -3,7 +3,7 @@ import { generateKeyPairSync } from "node:crypto";
 import fs from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { hashClusterName } from "../../src/base/cluster-name.ts";
+import { hashClusterName } from "../../src/base/text/cluster-name.ts";
 import { connectControl } from "../../src/http/control-client.ts";
 import { formatKey, readPublicKey } from "../../src/members/credentials.ts";
 import { ensureKeyFile, publicKeyOfFile } from "../../src/members/key-file.ts";

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import { z } from "zod";
 import { LONG } from "../../../../scripts/test/rounds.ts";
-import { runWithTimeout } from "../../src/base/run-with-timeout.ts";
+import { runWithTimeout } from "../../src/base/time/run-with-timeout.ts";
 import { createRules } from "../../src/engine/write-rules.ts";
 import { WriteRefusedError } from "../../src/index.ts";
 import { MARKDOWN, contentOf, offlineUser, textsOf } from "../features/conflicts/outage.ts";

@@ -9,7 +9,7 @@ import { LONG } from "../../../../scripts/test/rounds.ts";
 import { SESSIONS_MAX, SIGN_IN_FAILURES_MAX } from "../../src/base/limits.ts";
 import { Authorizer } from "../../src/auth/authorize.ts";
 import type { Authorize, UserLimitOptions } from "../../src/api/auth.ts";
-import { createCounters } from "../../src/base/counters.ts";
+import { createCounters } from "../../src/base/monitoring/counters.ts";
 import { Grants } from "../../src/sessions/grants.ts";
 import type { Authentication } from "../../src/sessions/authentication.ts";
 import { FailedAttempts } from "../../src/auth/failed-attempts.ts";
@@ -17,7 +17,7 @@ import { UserLimits } from "../../src/auth/user-limits.ts";
 import { PROXY_IDLE_MS } from "../../src/base/limits.ts";
 import { Listener } from "../../src/server/listener.ts";
 import type { ListenerTargets } from "../../src/server/listener.ts";
-import { DEFAULT_DELAYS } from "../../src/base/delays.ts";
+import { DEFAULT_DELAYS } from "../../src/base/time/delays.ts";
 import { SessionLimit } from "../../src/sessions/session-limit.ts";
 
 interface Opened {

@@ -5,7 +5,7 @@ import type { SessionEvent } from "@yarrow/relay";
 import { WebSocket } from "ws";
 import { describe, expect, it, onTestFinished } from "vitest";
 import * as Y from "yjs";
-import { createCounters } from "../../src/base/counters.ts";
+import { createCounters } from "../../src/base/monitoring/counters.ts";
 import { Listener } from "../../src/server/listener.ts";
 import { SessionSockets } from "../../src/sessions/session-sockets.ts";
 import { buildBinaryFrame } from "../frames.ts";

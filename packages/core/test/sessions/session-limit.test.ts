@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { describe, expect, it } from "vitest";
 import { WebSocket } from "ws";
 import { SESSIONS_MAX } from "../../src/base/limits.ts";
-import type { LogLine } from "../../src/base/log.ts";
+import type { LogLine } from "../../src/base/monitoring/log.ts";
 import { SessionLimit } from "../../src/sessions/session-limit.ts";
 import { startPeer, until } from "../peers.ts";
 import { RawClient } from "../raw-clients.ts";

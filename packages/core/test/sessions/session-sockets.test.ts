@@ -3,7 +3,7 @@ import type { SessionEvent } from "@yarrow/relay";
 import { buildBinaryFrame } from "../frames.ts";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { WebSocket } from "ws";
-import { createCounters } from "../../src/base/counters.ts";
+import { createCounters } from "../../src/base/monitoring/counters.ts";
 import { Listener } from "../../src/server/listener.ts";
 import {
   SESSION_ALIVE_BYTES_PER_SECOND,
@@ -11,7 +11,7 @@ import {
   SESSION_FRAME_BYTES_MAX,
 } from "../../src/base/limits.ts";
 import { SessionSockets } from "../../src/sessions/session-sockets.ts";
-import { truncateReason } from "../../src/base/web-sockets.ts";
+import { truncateReason } from "../../src/base/network/web-sockets.ts";
 
 const cleanUps: (() => void | Promise<void>)[] = [];
 

@@ -22,8 +22,8 @@ import {
   WITHDRAWN_TICKS,
   WITHDRAWN_TICK_MS,
 } from "../../src/sessions/connection-limits.ts";
-import { FileLimit } from "../../src/base/file-limit.ts";
-import { uploads } from "../../src/base/upload-budget.ts";
+import { FileLimit } from "../../src/base/files/file-limit.ts";
+import { uploads } from "../../src/base/memory/upload-budget.ts";
 import { startPeer, until } from "../peers.ts";
 
 const opening = (id: number, name: string, token = "") =>

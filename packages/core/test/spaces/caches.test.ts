@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
-import { readCacheUsage } from "../../src/base/cache-accounts.ts";
+import { readCacheUsage } from "../../src/base/caches/cache-accounts.ts";
 import { shrinkCaches } from "../caches.ts";
 import { settle, startPeer } from "../peers.ts";
 

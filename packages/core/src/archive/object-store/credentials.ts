@@ -15,8 +15,8 @@ import { readFile } from "node:fs/promises";
 import { promisify } from "node:util";
 import type { defaultProvider, DefaultProviderInit } from "@aws-sdk/credential-provider-node";
 import { YarrowError } from "@yarrow/protocol";
-import { defaultAuthorities } from "../../base/trusted-authorities.ts";
-import { unlessAborted } from "../../base/unless-aborted.ts";
+import { defaultAuthorities } from "../../base/network/trusted-authorities.ts";
+import { unlessAborted } from "../../base/concurrency/unless-aborted.ts";
 import { clean, COMMAND, readProfile } from "./shared-config.ts";
 import type { Environment, Profile } from "./shared-config.ts";
 

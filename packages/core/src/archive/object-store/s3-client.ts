@@ -10,9 +10,9 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { AwsV4Signer } from "aws4fetch";
 import { YarrowError } from "@yarrow/protocol";
-import { defaultAuthorities } from "../../base/trusted-authorities.ts";
-import type { TrustedRequest } from "../../base/trusted-authorities.ts";
-import { unlessAborted } from "../../base/unless-aborted.ts";
+import { defaultAuthorities } from "../../base/network/trusted-authorities.ts";
+import type { TrustedRequest } from "../../base/network/trusted-authorities.ts";
+import { unlessAborted } from "../../base/concurrency/unless-aborted.ts";
 import type { Credentials, CredentialSource } from "./credentials.ts";
 import { urlOf } from "./s3-address.ts";
 import type { S3Address } from "./s3-address.ts";

@@ -10,11 +10,11 @@
  *    such a position, or none, recording starts again where it first did, and adds only what the ledgers lack.
  */
 import type { ArrivalSequence, Fact } from "@yarrow/replica";
-import { nextTurn } from "../../base/background.ts";
-import { performance } from "../../base/performance.ts";
-import type { Problems } from "../../base/problems.ts";
-import { RateLimiter } from "../../base/rate-limiter.ts";
-import type { Deadline, Scheduler } from "../../base/scheduler.ts";
+import { nextTurn } from "../../base/time/background.ts";
+import { performance } from "../../base/time/performance.ts";
+import type { Problems } from "../../base/monitoring/problems.ts";
+import { RateLimiter } from "../../base/concurrency/rate-limiter.ts";
+import type { Deadline, Scheduler } from "../../base/time/scheduler.ts";
 import { eraOf } from "../../companions/names.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";

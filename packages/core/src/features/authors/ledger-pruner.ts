@@ -8,7 +8,7 @@
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import { isReservedName } from "@yarrow/replica";
 import type { Compacted } from "@yarrow/replica";
-import { nextTurn } from "../../base/background.ts";
+import { nextTurn } from "../../base/time/background.ts";
 import { COMPANION_PREFIX, parseCompanion } from "../../companions/names.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";

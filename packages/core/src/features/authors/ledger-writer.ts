@@ -8,8 +8,8 @@
 import { YarrowError } from "@yarrow/protocol";
 import { decodeStateVector, mergeUpdates } from "@yarrow/replica";
 import * as Y from "yjs";
-import type { Cache } from "../../base/cache.ts";
-import type { SpaceCaches } from "../../base/space-caches.ts";
+import type { Cache } from "../../base/caches/cache.ts";
+import type { SpaceCaches } from "../../base/caches/space-caches.ts";
 import { appendEdit } from "../../documents/append-edit.ts";
 import { continuedId } from "../../documents/own-clients.ts";
 import { EMPTY_STATE } from "../../documents/writer.ts";

@@ -5,8 +5,8 @@
 import { hash } from "node:crypto";
 import { DIGEST_LENGTH } from "@yarrow/client/wire";
 import type { CountChanges } from "@yarrow/client/wire";
-import type { Cache } from "../../base/cache.ts";
-import type { SpaceCaches } from "../../base/space-caches.ts";
+import type { Cache } from "../../base/caches/cache.ts";
+import type { SpaceCaches } from "../../base/caches/space-caches.ts";
 import type { PeerConflicts } from "../conflicts/peer-conflicts.ts";
 
 type Viewer = Parameters<PeerConflicts["counts"]>[1];

@@ -7,8 +7,8 @@
 import type { Known } from "@yarrow/client/wire";
 import { MERGED_LIMITS, Ranges, contributionOf, decodeStateVector, encodeDeleteSet } from "@yarrow/replica";
 import { encodeDifference, encodeStateVector, scanUpdate } from "@yarrow/replica";
-import type { Cache } from "../../base/cache.ts";
-import type { SpaceCaches } from "../../base/space-caches.ts";
+import type { Cache } from "../../base/caches/cache.ts";
+import type { SpaceCaches } from "../../base/caches/space-caches.ts";
 
 /** A state's clocks, and the deletions that its delete set lists. */
 export interface Extent {

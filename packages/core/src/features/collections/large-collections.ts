@@ -2,7 +2,7 @@
 import { hash } from "node:crypto";
 import { LARGE_COLLECTIONS_MAX, LARGE_COLLECTION_MS, RECORDS_MAX, RECORDS_WARNING } from "@yarrow/client/wire";
 import type { Condition } from "@yarrow/content/where";
-import type { Problems } from "../../base/problems.ts";
+import type { Problems } from "../../base/monitoring/problems.ts";
 
 export class LargeCollections {
   readonly #problems: Problems;

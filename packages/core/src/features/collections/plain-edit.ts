@@ -10,7 +10,7 @@ import { FOLLOWED_EDITS_MAX, LOADED_BYTES_MIN, RECORD_INLINE_BYTES_MAX } from "@
 import { toHex } from "@yarrow/protocol";
 import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
 import { PlainFields, readFieldEdit, summarizeFields } from "@yarrow/replica/content";
-import type { Cache } from "../../base/cache.ts";
+import type { Cache } from "../../base/caches/cache.ts";
 import { storedBytes } from "../../documents/reader.ts";
 import type { Reading } from "../../documents/reader.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";

@@ -6,7 +6,7 @@ import type { Known, PeerRecord } from "@yarrow/client/wire";
 import { encodeCopy, encodeDeleteSet, listVisible } from "@yarrow/replica";
 import type { DocumentRow, DocumentsQuery } from "@yarrow/replica";
 import { encodeSmallCopy } from "@yarrow/replica/content";
-import { nextTurn } from "../../base/background.ts";
+import { nextTurn } from "../../base/time/background.ts";
 import { lostError, readDocument, readSmall, storedBytes } from "../../documents/reader.ts";
 import type { LivingDocument } from "../../documents/reader.ts";
 import { covers, differenceFrom, extentOf, extentOfKnown, rememberServed, toBase64 } from "./known-states.ts";

@@ -4,7 +4,7 @@
  */
 import type { IdSet, SavedRival } from "@yarrow/content/conflicts";
 import type { Incarnation } from "@yarrow/protocol";
-import { Cache } from "../../base/cache.ts";
+import { Cache } from "../../base/caches/cache.ts";
 import type { Summary } from "./conflict-index.ts";
 import { CLOSED_RIVALS_MAX, CLOSED_RIVALS_MS } from "./limits.ts";
 import { visibleTo } from "./visibility.ts";

@@ -1,7 +1,7 @@
 /** Knows which documents have open conflicts, and reports each new one. It is a handler of the queue of names. */
 import { isDeepStrictEqual } from "node:util";
 import type { Conflict } from "../../api/conflicts.ts";
-import { performance } from "../../base/performance.ts";
+import { performance } from "../../base/time/performance.ts";
 import { isLedger, ledgerRecord } from "../../companions/conflict-ledger.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import { KEPT_PREFIX, keptRecord, listAll, ownerKeyOf } from "../../companions/records.ts";

@@ -12,7 +12,7 @@
 import { deserialize, serialize } from "node:v8";
 import { documentKey, isReservedName } from "@yarrow/replica";
 import type { DocumentId, Fact } from "@yarrow/replica";
-import type { Cache } from "../../base/cache.ts";
+import type { Cache } from "../../base/caches/cache.ts";
 import { LINEAGE_PREFIX, ownerKeyOf, readLineage } from "../../companions/records.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import type { Listed } from "./list-conflicts.ts";

@@ -2,8 +2,8 @@
 import { YarrowError } from "@yarrow/protocol";
 import { checkName, compareNames } from "@yarrow/replica";
 import type { Fact, Replica } from "@yarrow/replica";
-import { sleep } from "../../base/background.ts";
-import { unlessAborted } from "../../base/unless-aborted.ts";
+import { sleep } from "../../base/time/background.ts";
+import { unlessAborted } from "../../base/concurrency/unless-aborted.ts";
 import type {
   Conflict,
   ConflictMethods,

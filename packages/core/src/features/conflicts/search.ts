@@ -25,7 +25,7 @@ import { isAlive } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import type { ArrivalSequence } from "@yarrow/replica";
 import * as Y from "yjs";
-import { performance } from "../../base/performance.ts";
+import { performance } from "../../base/time/performance.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
 import type { StateWrite } from "../../documents/writer.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";

@@ -2,8 +2,8 @@
  * Remembers the states that devices have made their writes on, until the search. After the history window, only such a
  * state still says which field an edit has changed, and what that field had before.
  */
-import { Cache } from "../../base/cache.ts";
-import { performance } from "../../base/performance.ts";
+import { Cache } from "../../base/caches/cache.ts";
+import { performance } from "../../base/time/performance.ts";
 import { BASES_BYTES_MAX, BASES_MAX, BASE_IDLE_MS } from "./limits.ts";
 
 export class WriteBases {

@@ -2,8 +2,8 @@
 import { inspect } from "node:util";
 import { YarrowError } from "@yarrow/protocol";
 import type { ConsumeOptions, WebhookOptions } from "../../api/consumers.ts";
-import { checkEndpoint } from "../../base/signed-request.ts";
-import type { SignedEndpoint } from "../../base/signed-request.ts";
+import { checkEndpoint } from "../../base/network/signed-request.ts";
+import type { SignedEndpoint } from "../../base/network/signed-request.ts";
 import { CONSUMER_RESERVATIONS_MAX } from "./consumer-limits.ts";
 
 export type ConsumeSettings = { readonly [option in keyof ConsumeOptions]-?: NonNullable<ConsumeOptions[option]> };

@@ -6,7 +6,7 @@
 import fs from "node:fs";
 import type { ArrivalSequence, BootRow } from "@yarrow/replica";
 import { z } from "zod";
-import { replaceFile } from "../../base/private-file.ts";
+import { replaceFile } from "../../base/files/private-file.ts";
 import type { SavedDeliveries } from "./receipts.ts";
 
 /** Below every sequence, including that of a restored document without log rows. */

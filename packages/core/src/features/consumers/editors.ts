@@ -4,7 +4,7 @@
  */
 import { MERGED_LIMITS, scanUpdate } from "@yarrow/replica";
 import type { ArrivalSequence, DocumentRow, Store } from "@yarrow/replica";
-import { nextTurn } from "../../base/background.ts";
+import { nextTurn } from "../../base/time/background.ts";
 import { LEDGER_ROOT, ledgerName, parseAttributions } from "../authors/attributions.ts";
 import type { Attribution } from "../authors/attributions.ts";
 import { loadAlive } from "../../documents/reader.ts";

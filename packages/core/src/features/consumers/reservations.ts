@@ -15,8 +15,8 @@ import type { DocumentKey } from "@yarrow/protocol";
 import { RESERVED_PREFIX } from "@yarrow/replica";
 import * as Y from "yjs";
 import { z } from "zod";
-import { clearImmediate, setImmediate } from "../../base/background.ts";
-import { Cache } from "../../base/cache.ts";
+import { clearImmediate, setImmediate } from "../../base/time/background.ts";
+import { Cache } from "../../base/caches/cache.ts";
 import { HandleAwareness } from "../../documents/handle-awareness.ts";
 import type { AwarenessHost } from "../../documents/handle-awareness.ts";
 import {

@@ -1,8 +1,8 @@
 /** The webhook sender: a consumer handler that POSTs each event, signed according to Standard Webhooks. */
 import type { ConsumeHandler } from "../../api/consumers.ts";
-import { describeStatus, discardResponse, postSigned } from "../../base/signed-request.ts";
-import type { SignedEndpoint } from "../../base/signed-request.ts";
-import type { Authorities } from "../../base/trusted-authorities.ts";
+import { describeStatus, discardResponse, postSigned } from "../../base/network/signed-request.ts";
+import type { SignedEndpoint } from "../../base/network/signed-request.ts";
+import type { Authorities } from "../../base/network/trusted-authorities.ts";
 import { WEBHOOK_RETRY_AFTER_MS_MAX } from "./consumer-limits.ts";
 import { RetryAfterError } from "./retry-policy.ts";
 

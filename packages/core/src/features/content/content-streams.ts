@@ -13,7 +13,7 @@ import { checkName } from "@yarrow/replica";
 import { applyParts } from "@yarrow/replica/content";
 import * as Y from "yjs";
 import type { ContentWriteOptions, WriteResult } from "../../api/content.ts";
-import { clearTimeout, nextTurn, setTimeout } from "../../base/background.ts";
+import { clearTimeout, nextTurn, setTimeout } from "../../base/time/background.ts";
 import { randomClientId } from "../../documents/client-id.ts";
 import type { LiveDocument } from "../../documents/document-handle.ts";
 import { emptyDocumentUpdate } from "../../documents/empty-document.ts";

@@ -2,7 +2,7 @@
  * Lets large conversions take turns with each other and with the search index. Converting, compacting and indexing a
  * document near the limits take several hundred megabytes each, in three different threads.
  */
-import { NameLocks } from "../../base/name-locks.ts";
+import { NameLocks } from "../../base/concurrency/name-locks.ts";
 import type { HandleHost } from "../../documents/document-handle.ts";
 import { storedBytesOf } from "../../documents/reader.ts";
 import type { WorkerPool } from "../../engine/worker-pool.ts";

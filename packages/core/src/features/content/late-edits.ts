@@ -6,7 +6,7 @@
  */
 import { decodeIdSet, intersection } from "@yarrow/content";
 import type { Actor } from "@yarrow/replica";
-import type { Cache } from "../../base/cache.ts";
+import type { Cache } from "../../base/caches/cache.ts";
 import type { Writer } from "../../documents/writer.ts";
 import type { RunTask } from "../../engine/tasks.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";

@@ -8,8 +8,8 @@
 import { equalBytes } from "@yarrow/protocol";
 import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
 import type * as Y from "yjs";
-import type { Cache } from "../../base/cache.ts";
-import { taskCaches } from "../../base/space-caches.ts";
+import type { Cache } from "../../base/caches/cache.ts";
+import { taskCaches } from "../../base/caches/space-caches.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 
 export interface LoadedDoc {

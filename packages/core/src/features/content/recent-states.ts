@@ -5,7 +5,7 @@
 import { readAfter } from "@yarrow/replica";
 import { loadDoc } from "@yarrow/replica/content";
 import * as Y from "yjs";
-import { taskCaches } from "../../base/space-caches.ts";
+import { taskCaches } from "../../base/caches/space-caches.ts";
 import type { LivingDocument } from "../../documents/reader.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 

@@ -6,7 +6,7 @@
  * and live edits get a step in between.
  */
 import { YarrowError } from "@yarrow/protocol";
-import { performance } from "../../base/performance.ts";
+import { performance } from "../../base/time/performance.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import type { editSmall, editUnused } from "./content-jobs.ts";
 import type { ContentEdit, PreparedEdit } from "./content-work.ts";

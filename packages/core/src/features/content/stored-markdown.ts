@@ -5,7 +5,7 @@
 import { hash } from "node:crypto";
 import { renderRoot } from "@yarrow/content/algorithms";
 import type * as Y from "yjs";
-import { taskCaches } from "../../base/space-caches.ts";
+import { taskCaches } from "../../base/caches/space-caches.ts";
 
 /** A document that has not been stored for this long is no longer being edited. */
 const LIFETIME_MS = 120_000;

@@ -9,8 +9,8 @@
  */
 import { getHeapStatistics } from "node:v8";
 import { YarrowError } from "@yarrow/protocol";
-import { loadedDocuments } from "../../base/loaded-documents.ts";
-import { hardMemoryLimit } from "../../base/memory-limit.ts";
+import { loadedDocuments } from "../../base/memory/loaded-documents.ts";
+import { hardMemoryLimit } from "../../base/memory/memory-limit.ts";
 import { STREAMS_MEMORY_PERCENT } from "./limits.ts";
 
 const SHARE = { starting: 1 / 2, running: 3 / 4 } as const;

@@ -1,7 +1,7 @@
 /** Reads the source of a stream, gathers its pieces, and stops a source that misbehaves. */
 import { YarrowError } from "@yarrow/protocol";
-import * as background from "../../base/background.ts";
-import { performance } from "../../base/performance.ts";
+import * as background from "../../base/time/background.ts";
+import { performance } from "../../base/time/performance.ts";
 import { TIMER_MS_MAX } from "../../engine/loop.ts";
 import { STREAM_BATCH_CHARACTERS, STREAM_GATHER_MS, STREAM_MS_MAX, STREAM_PIECES_PER_TURN } from "./limits.ts";
 

@@ -2,7 +2,7 @@
 import { isAlive } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import type { Store } from "@yarrow/replica";
-import { nextTurn } from "../../base/background.ts";
+import { nextTurn } from "../../base/time/background.ts";
 import type { FileInfo, FileOptions } from "../../api/files.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import {

@@ -3,11 +3,11 @@ import { randomUUID } from "node:crypto";
 import { Readable } from "node:stream";
 import { YarrowError, isAlive, lastErasure } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
-import { nextTurn } from "../../base/background.ts";
+import { nextTurn } from "../../base/time/background.ts";
 import type { WriteOptions } from "../../api/documents.ts";
 import type { AddFileOptions, FileInfo, FileOptions } from "../../api/files.ts";
-import type { LogLine } from "../../base/log.ts";
-import { NameLocks } from "../../base/name-locks.ts";
+import type { LogLine } from "../../base/monitoring/log.ts";
+import { NameLocks } from "../../base/concurrency/name-locks.ts";
 import { clusterTag } from "../../store/cluster-tag.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import {

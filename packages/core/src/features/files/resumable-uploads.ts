@@ -11,9 +11,9 @@
  */
 import { randomBytes } from "node:crypto";
 import type { FileHandle } from "node:fs/promises";
-import { nextTurn } from "../../base/background.ts";
-import type { LogLine } from "../../base/log.ts";
-import { NameLocks } from "../../base/name-locks.ts";
+import { nextTurn } from "../../base/time/background.ts";
+import type { LogLine } from "../../base/monitoring/log.ts";
+import { NameLocks } from "../../base/concurrency/name-locks.ts";
 import { hashId } from "../../companions/stored-file.ts";
 import { checkUploadFits, checkUploadMayGrow } from "../../store/disk-space.ts";
 import { expendables } from "../../store/expendable-files.ts";

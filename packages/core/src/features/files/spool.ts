@@ -9,7 +9,7 @@ import type { FileHandle } from "node:fs/promises";
 import { join } from "node:path";
 import { isUint8Array } from "node:util/types";
 import { YarrowError } from "@yarrow/protocol";
-import { unlessAborted } from "../../base/unless-aborted.ts";
+import { unlessAborted } from "../../base/concurrency/unless-aborted.ts";
 import { PIECE_BYTES } from "../../companions/stored-file.ts";
 import { checkUploadFits, checkUploadMayGrow } from "../../store/disk-space.ts";
 import { expendables } from "../../store/expendable-files.ts";

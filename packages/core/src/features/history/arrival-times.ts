@@ -14,7 +14,7 @@
  *    change arrived at exactly that time, as is true of times taken from the history. Otherwise it is rejected.
  */
 import { YarrowError } from "@yarrow/protocol";
-import type { Clock } from "../../base/clock.ts";
+import type { Clock } from "../../base/time/clock.ts";
 import { formatInstant } from "./history-gone.ts";
 import type { ClockGap } from "../../store/clock-gap-row.ts";
 

@@ -11,7 +11,7 @@ import { encodeStateVector, endingOf, scanUpdate, wasMoved } from "@yarrow/repli
 import type { AuthorRecorder } from "../authors/author-recorder.ts";
 import { MINUTE_MS } from "../authors/attributions.ts";
 import { COPIES_TIMEOUT_MS } from "../../base/limits.ts";
-import type { LogLine } from "../../base/log.ts";
+import type { LogLine } from "../../base/monitoring/log.ts";
 import { fenceOf } from "../../companions/records.ts";
 import type { HandleHost } from "../../documents/document-handle.ts";
 import { EMPTY_STATE } from "../../documents/writer.ts";

@@ -3,9 +3,15 @@ import { CONTENT_BYTES_MAX } from "@yarrow/content";
 import { DOCUMENT_BYTES_MAX } from "@yarrow/protocol";
 import type { ProseMirrorNode } from "../../api/content.ts";
 import type { Load, LoadAnswer, LoadedRoots } from "../../api/load.ts";
-import { checkEndpoint, describeStatus, discardResponse, postSigned, readResponse } from "../../base/signed-request.ts";
-import { decodeSavedText } from "../../base/text-decoding.ts";
-import { defaultAuthorities } from "../../base/trusted-authorities.ts";
+import {
+  checkEndpoint,
+  describeStatus,
+  discardResponse,
+  postSigned,
+  readResponse,
+} from "../../base/network/signed-request.ts";
+import { decodeSavedText } from "../../base/text/text-decoding.ts";
+import { defaultAuthorities } from "../../base/network/trusted-authorities.ts";
 import { LoadMemory } from "./load-memory.ts";
 
 export const REVISION_HEADER = "yarrow-revision";

@@ -2,8 +2,8 @@
  * Counts the content of a load towards the memory budget of uploads, from its first byte until it is stored. The load's
  * signal identifies it, because that is all that the loader and a `load` function share.
  */
-import { uploads } from "../../base/upload-budget.ts";
-import type { Upload } from "../../base/upload-budget.ts";
+import { uploads } from "../../base/memory/upload-budget.ts";
+import type { Upload } from "../../base/memory/upload-budget.ts";
 
 /** All loads share one account, so that they leave most of the budget to users. No user name has this character. */
 const ACCOUNT = "\0load";

@@ -4,8 +4,8 @@
  */
 import { YarrowError } from "@yarrow/protocol";
 import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
-import { Cache } from "../../base/cache.ts";
-import type { LogLine } from "../../base/log.ts";
+import { Cache } from "../../base/caches/cache.ts";
+import type { LogLine } from "../../base/monitoring/log.ts";
 import type { StateWrite, Writer } from "../../documents/writer.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import { LOADS_REMEMBERED_MAX } from "./load-limits.ts";

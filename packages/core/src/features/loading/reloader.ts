@@ -12,8 +12,8 @@
 import { isAlive } from "@yarrow/protocol";
 import { isReservedName } from "@yarrow/replica";
 import type { DocumentRow } from "@yarrow/replica";
-import { clearTimeout, setTimeout } from "../../base/background.ts";
-import { unlessAborted } from "../../base/unless-aborted.ts";
+import { clearTimeout, setTimeout } from "../../base/time/background.ts";
+import { unlessAborted } from "../../base/concurrency/unless-aborted.ts";
 import { LOADS_WAITING_MAX, RELOAD_RETRIES_MS, RELOAD_WAIT_MS } from "./load-limits.ts";
 import { isRefusal } from "./hook-calls.ts";
 import type { HookCalls, LoaderParts } from "./hook-calls.ts";

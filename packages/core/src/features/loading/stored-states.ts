@@ -6,8 +6,8 @@ import { hash } from "node:crypto";
 import { YarrowError } from "@yarrow/protocol";
 import { absorbedByEmpty, scanUpdate } from "@yarrow/replica";
 import type { Contribution } from "@yarrow/replica";
-import type { Cache } from "../../base/cache.ts";
-import type { SpaceCaches } from "../../base/space-caches.ts";
+import type { Cache } from "../../base/caches/cache.ts";
+import type { SpaceCaches } from "../../base/caches/space-caches.ts";
 
 interface StoredState {
   readonly digest: string;

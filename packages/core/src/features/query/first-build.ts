@@ -3,7 +3,7 @@
  * would otherwise wait for the whole build.
  */
 import type { ArrivalSequence } from "@yarrow/replica";
-import type { Scheduler } from "../../base/scheduler.ts";
+import type { Scheduler } from "../../base/time/scheduler.ts";
 import type { Projection } from "./projection.ts";
 
 /** How long readiness waits for the projection once the documents have arrived. Lower: the first queries wait instead. */

@@ -8,8 +8,8 @@
  * documents tend to recur and gain from every hit, so their documents may also fill the free space.
  */
 import type { ArrivalSequence, DocumentId, DocumentRow, ReadableDocument } from "@yarrow/replica";
-import type { Cache } from "../../base/cache.ts";
-import type { SpaceCaches } from "../../base/space-caches.ts";
+import type { Cache } from "../../base/caches/cache.ts";
+import type { SpaceCaches } from "../../base/caches/space-caches.ts";
 import { OPEN_BYTES_MIN, OPEN_LIFETIME_MS, OPEN_TRIAL_SHARE } from "./query-limits.ts";
 
 export interface OpenDocument {

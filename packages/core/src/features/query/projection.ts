@@ -9,16 +9,16 @@
  * 4. After `rebuild`, the state changes only with reports from that rebuild, which is repeated if the thread dies first.
  */
 import type { ArrivalSequence, DocumentId } from "@yarrow/replica";
-import { messageOf } from "../../base/error-message.ts";
-import type { LogLine } from "../../base/log.ts";
-import { performance } from "../../base/performance.ts";
+import { messageOf } from "../../base/errors/error-message.ts";
+import type { LogLine } from "../../base/monitoring/log.ts";
+import { performance } from "../../base/time/performance.ts";
 import type { ServedNames } from "../../scopes/served-names.ts";
-import type { Child } from "../../base/child.ts";
-import { joinThread } from "../../base/shared-thread.ts";
-import type { Tenancy, TenantEnd } from "../../base/shared-thread.ts";
-import { startThread } from "../../base/start-thread.ts";
-import { threadHeapMib, youngHeapMib } from "../../base/thread-memory.ts";
-import type { Deadline, Scheduler } from "../../base/scheduler.ts";
+import type { Child } from "../../base/threads/child.ts";
+import { joinThread } from "../../base/threads/shared-thread.ts";
+import type { Tenancy, TenantEnd } from "../../base/threads/shared-thread.ts";
+import { startThread } from "../../base/threads/start-thread.ts";
+import { threadHeapMib, youngHeapMib } from "../../base/threads/thread-memory.ts";
+import type { Deadline, Scheduler } from "../../base/time/scheduler.ts";
 import { CommitMarks } from "./commit-marks.ts";
 import { sharedBudgetMemory } from "./index-budget.ts";
 import { IndexDemand } from "./index-demand.ts";

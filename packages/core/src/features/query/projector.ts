@@ -14,7 +14,7 @@ import { RECORD_DIRECT_BYTES_MAX, readRoot } from "@yarrow/client/wire";
 import { mergeUpdates } from "@yarrow/replica";
 import { ReadableDocument, isReservedName, skipTombstones } from "@yarrow/replica/content";
 import type { DocumentId, DocumentRow, ReadableContent } from "@yarrow/replica";
-import { budgetOf } from "../../base/memory-budget.ts";
+import { budgetOf } from "../../base/memory/memory-budget.ts";
 import { readDocument, storedBytes, unlessDamaged } from "../../documents/reader.ts";
 import { ServedNames } from "../../scopes/served-names.ts";
 import { formatCursor, parseCursor } from "../../documents/change-feed.ts";

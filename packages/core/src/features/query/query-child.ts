@@ -1,10 +1,10 @@
 /** The peer's handle on one query subprocess. The process runs one query at a time, and is killed to cancel a query. */
 import { YarrowError, assert } from "@yarrow/protocol";
 import { OUT_OF_MEMORY_LINE } from "./out-of-memory.ts";
-import type { Child } from "../../base/child.ts";
-import { messageOf } from "../../base/error-message.ts";
-import { startQueryProcess } from "../../base/start-thread.ts";
-import { memoryTest } from "../../base/thread-memory.ts";
+import type { Child } from "../../base/threads/child.ts";
+import { messageOf } from "../../base/errors/error-message.ts";
+import { startQueryProcess } from "../../base/threads/start-thread.ts";
+import { memoryTest } from "../../base/threads/thread-memory.ts";
 import { QUERY_MEMORY_BYTES_MAX } from "./query-limits.ts";
 import type { QueryAnswer } from "./query-message.ts";
 import type { QueryJob, QueryOutcome } from "./run-query.ts";

@@ -3,8 +3,8 @@
  * has been idle for a while. Another starts only while queries are waiting, so that one runaway query does not block
  * the rest. Peers take turns, and there is one process more than a peer may use, so that no peer occupies them all.
  */
-import { clearTimeout, setTimeout } from "../../base/background.ts";
-import { performance } from "../../base/performance.ts";
+import { clearTimeout, setTimeout } from "../../base/time/background.ts";
+import { performance } from "../../base/time/performance.ts";
 import { QueryChild } from "./query-child.ts";
 import { QUERY_IDLE_MS, QUERY_PROCESSES_MAX } from "./query-limits.ts";
 

@@ -10,7 +10,7 @@
  * when they were sent, they count towards a larger limit of their own.
  */
 import { YarrowError } from "@yarrow/protocol";
-import { performance } from "../../base/performance.ts";
+import { performance } from "../../base/time/performance.ts";
 import type { QueryChild, QueryReply } from "./query-child.ts";
 import {
   QUERIES_DELAYED_MAX,

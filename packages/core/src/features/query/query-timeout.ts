@@ -1,7 +1,7 @@
 /** The timeout of one query, against which some of its waits for the projection do not count. */
 import { YarrowError } from "@yarrow/protocol";
 import type { QueryOptions } from "../../api/query.ts";
-import { performance } from "../../base/performance.ts";
+import { performance } from "../../base/time/performance.ts";
 import { within } from "./check-search.ts";
 import { QUERY_TIMEOUT_MAX_MS, QUERY_TIMEOUT_MS } from "./query-limits.ts";
 

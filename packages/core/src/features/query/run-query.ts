@@ -6,9 +6,9 @@
  * a read (`check-sql.ts`), and a second thread kills the process if it uses too much memory (`query-watch.ts`).
  */
 import Database from "better-sqlite3";
-import { messageOf } from "../../base/error-message.ts";
+import { messageOf } from "../../base/errors/error-message.ts";
 import type { QueryParams } from "../../api/query.ts";
-import { performance } from "../../base/performance.ts";
+import { performance } from "../../base/time/performance.ts";
 import { readsOnlyCurrentTables } from "./current-tables.ts";
 import { openProjection, sharedProjection } from "./query-connection.ts";
 import { runFind } from "./run-find.ts";

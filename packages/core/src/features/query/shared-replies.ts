@@ -6,9 +6,9 @@
  * 2. A result is shared for at most QUERY_SHARED_MS, because a query may use the current time.
  * 3. A query is cancelled only when its last caller has stopped waiting, regardless of which caller started it.
  */
-import { Cache } from "../../base/cache.ts";
-import { performance } from "../../base/performance.ts";
-import { unlessAborted } from "../../base/unless-aborted.ts";
+import { Cache } from "../../base/caches/cache.ts";
+import { performance } from "../../base/time/performance.ts";
+import { unlessAborted } from "../../base/concurrency/unless-aborted.ts";
 import type { QueryReply } from "./query-child.ts";
 import { QUERY_SHARED_BYTES_MAX, QUERY_SHARED_MAX, QUERY_SHARED_MS } from "./query-limits.ts";
 

@@ -3,7 +3,7 @@ import type { Condition } from "@yarrow/content/where";
 import { NAME_BYTES_MAX, YarrowError } from "@yarrow/protocol";
 import { listVisible } from "@yarrow/replica";
 import type { Store } from "@yarrow/replica";
-import { nextTurn } from "../../base/background.ts";
+import { nextTurn } from "../../base/time/background.ts";
 import type { JsonRecord, RecordsOptions } from "../../api/records.ts";
 import type { Show } from "../../documents/document-detail.ts";
 import { readDocument } from "../../documents/reader.ts";

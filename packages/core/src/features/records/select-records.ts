@@ -4,7 +4,7 @@ import type { Condition } from "@yarrow/content/where";
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import { listVisible } from "@yarrow/replica";
 import type { QueryOptions } from "../../api/query.ts";
-import { nextTurn } from "../../base/background.ts";
+import { nextTurn } from "../../base/time/background.ts";
 import { QUERY_TIMEOUT_MAX_MS } from "../query/query-limits.ts";
 import { findPage } from "./find-records.ts";
 import { RECORDS_PAGE_MAX, TURN_RECORDS_MAX, TURN_RECORD_BYTES } from "./limits.ts";

@@ -5,7 +5,7 @@
 import { OUTSIDE_PAUSE_MS } from "@yarrow/client/wire";
 import { isAlive } from "@yarrow/protocol";
 import type { Store } from "@yarrow/replica";
-import { nextTurn, sleep } from "../../base/background.ts";
+import { nextTurn, sleep } from "../../base/time/background.ts";
 import { storedBytes } from "../../documents/reader.ts";
 import { TURN_RECORDS_MAX, TURN_RECORD_BYTES } from "./limits.ts";
 import type { ListParts } from "./list-records.ts";

@@ -7,9 +7,9 @@ import { appendFile, rm } from "node:fs/promises";
 import path from "node:path";
 import zlib from "node:zlib";
 import type { Revocation } from "../../auth/revocation-list.ts";
-import { messageOf } from "../../base/error-message.ts";
-import type { LogLine } from "../../base/log.ts";
-import { giveToOwner, syncFolderAsync } from "../../base/private-file.ts";
+import { messageOf } from "../../base/errors/error-message.ts";
+import type { LogLine } from "../../base/monitoring/log.ts";
+import { giveToOwner, syncFolderAsync } from "../../base/files/private-file.ts";
 import { sideSync } from "../../store/sync-pool.ts";
 
 /** A record, and the name of its document after the reserved prefix. That name begins with the day. */

@@ -17,7 +17,7 @@ import { RepeatedRevocations } from "../../auth/repeated-revocations.ts";
 import { RevocationList } from "../../auth/revocation-list.ts";
 import type { Revocation } from "../../auth/revocation-list.ts";
 import type { Revoker } from "../../auth/revoker.ts";
-import type { LogLine } from "../../base/log.ts";
+import type { LogLine } from "../../base/monitoring/log.ts";
 import { appendEdit } from "../../documents/append-edit.ts";
 import { continuedId } from "../../documents/own-clients.ts";
 import type { DocumentReader } from "../../documents/reader.ts";

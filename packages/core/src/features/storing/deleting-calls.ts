@@ -6,8 +6,8 @@
  */
 import { isAlive } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
-import { NameLocks } from "../../base/name-locks.ts";
-import { Slots } from "../../base/shared-slots.ts";
+import { NameLocks } from "../../base/concurrency/name-locks.ts";
+import { Slots } from "../../base/concurrency/shared-slots.ts";
 import { absentRecord, fenceOf, owedRecord } from "../../companions/records.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
 import { NO_EVIDENCE, lastDeletion, markOfFact } from "../../companions/row-marks.ts";

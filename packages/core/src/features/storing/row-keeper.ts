@@ -9,8 +9,8 @@
 import { YarrowError, isAlive, lastErasure } from "@yarrow/protocol";
 import type { DocumentRow } from "@yarrow/replica";
 import type { ResetResult } from "../../api/load.ts";
-import { atMost } from "../../base/at-most.ts";
-import { messageOf } from "../../base/error-message.ts";
+import { atMost } from "../../base/concurrency/at-most.ts";
+import { messageOf } from "../../base/errors/error-message.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
 import { isAbsenceRecorded, lastDeletion } from "../../companions/row-marks.ts";
 import { isRefusal } from "../loading/hook-calls.ts";

@@ -11,7 +11,7 @@ import { pastRecord } from "@yarrow/replica";
 import type { Store } from "@yarrow/replica";
 import * as Y from "yjs";
 import type { Revision } from "../../api/load.ts";
-import { Cache } from "../../base/cache.ts";
+import { Cache } from "../../base/caches/cache.ts";
 import { companionName } from "../../companions/names.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
 import { randomClientId } from "../../documents/client-id.ts";

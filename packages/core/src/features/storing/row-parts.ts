@@ -1,6 +1,6 @@
 /** What the modules of this folder share. */
 import type { Incarnation } from "@yarrow/protocol";
-import type { LogLine } from "../../base/log.ts";
+import type { LogLine } from "../../base/monitoring/log.ts";
 import type { Writer } from "../../documents/writer.ts";
 import type { RunTask } from "../../engine/tasks.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";

@@ -2,8 +2,8 @@
  * Tells a silent database from a busy one, by watching the calls of `load` and `store`. A fixed timeout would also count
  * the time that a row spends in queues and in the worker thread, and so give up most rows of a bulk deletion.
  */
-import { performance } from "../../base/performance.ts";
-import type { Slots } from "../../base/shared-slots.ts";
+import { performance } from "../../base/time/performance.ts";
+import type { Slots } from "../../base/concurrency/shared-slots.ts";
 import type { LoadHook } from "../loading/hook-calls.ts";
 import { DATABASE_SILENCE_MS } from "../loading/load-limits.ts";
 

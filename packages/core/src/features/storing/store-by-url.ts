@@ -1,8 +1,8 @@
 /** A `store` function that calls the application over HTTP, for `yarrow serve --store-url`. */
 import type { ContentFormat } from "../../api/content.ts";
 import type { Store, StoreAnswer, StoreUpdate } from "../../api/load.ts";
-import { checkEndpoint, describeStatus, discardResponse, postSigned } from "../../base/signed-request.ts";
-import { defaultAuthorities } from "../../base/trusted-authorities.ts";
+import { checkEndpoint, describeStatus, discardResponse, postSigned } from "../../base/network/signed-request.ts";
+import { defaultAuthorities } from "../../base/network/trusted-authorities.ts";
 import { REVISION_HEADER } from "../loading/load-by-url.ts";
 
 export interface StoreByUrlOptions {

@@ -10,17 +10,17 @@
  */
 import { isReservedName } from "@yarrow/replica";
 import type { Compacted, Fact, Replica } from "@yarrow/replica";
-import { clearTimeout, nextTurn, setTimeout } from "../../base/background.ts";
-import { messageOf } from "../../base/error-message.ts";
-import type { LogLine } from "../../base/log.ts";
-import { performance } from "../../base/performance.ts";
-import type { Problems } from "../../base/problems.ts";
+import { clearTimeout, nextTurn, setTimeout } from "../../base/time/background.ts";
+import { messageOf } from "../../base/errors/error-message.ts";
+import type { LogLine } from "../../base/monitoring/log.ts";
+import { performance } from "../../base/time/performance.ts";
+import type { Problems } from "../../base/monitoring/problems.ts";
 import { COMPANION_PREFIX, familyOf } from "../../companions/names.ts";
 import type { Requests } from "../../engine/requests.ts";
 import type { ServedNames } from "../../scopes/served-names.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import { bytesAbove, Gauge } from "./gauge.ts";
-import { TOMBSTONE_HINT } from "../../base/tombstone-hint.ts";
+import { TOMBSTONE_HINT } from "../../base/errors/tombstone-hint.ts";
 import type { LimitUsage, Measurement, SizeChange } from "./gauge.ts";
 
 /** A document that uses this share of a limit is a problem in the status. */

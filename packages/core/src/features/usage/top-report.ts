@@ -1,6 +1,6 @@
 /** Combines the activity and the limits of one or more replicas into the answer of `GET /top`. */
-import { ACTIVITY_WINDOW_MS } from "../../base/activity.ts";
-import type { Activity, Counts, Dimension } from "../../base/activity.ts";
+import { ACTIVITY_WINDOW_MS } from "../../base/monitoring/activity.ts";
+import type { Activity, Counts, Dimension } from "../../base/monitoring/activity.ts";
 import type { LimitUsage } from "./gauge.ts";
 import type { LimitWatch } from "./limit-watch.ts";
 

@@ -6,7 +6,7 @@ import { createHash, randomBytes } from "node:crypto";
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
 import type { Store } from "@yarrow/replica";
-import { TOMBSTONE_HINT } from "../../base/tombstone-hint.ts";
+import { TOMBSTONE_HINT } from "../../base/errors/tombstone-hint.ts";
 import type { AuthorsOptions, DocumentAuthors } from "../../api/authors.ts";
 import type { PastDocument, PastOptions, RevertOptions, RevertResult } from "../../api/history.ts";
 import type { SaveVersionOptions, Version } from "../../api/versions.ts";

@@ -3,7 +3,7 @@ import { CONTENT_BYTES_MAX, formatBase, parseBase, unknownBase } from "@yarrow/c
 import { DOCUMENT_BYTES_MAX } from "@yarrow/protocol";
 import { z } from "zod";
 import type { WriteResult } from "../../api/content.ts";
-import { decodeSavedText } from "../../base/text-decoding.ts";
+import { decodeSavedText } from "../../base/text/text-decoding.ts";
 import type { SourceOptions } from "../../features/content/peer-content.ts";
 import type { RenderedContent } from "../../features/content/content-work.ts";
 import { HttpError } from "../error-reply.ts";

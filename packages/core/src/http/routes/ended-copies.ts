@@ -2,8 +2,8 @@
 import { COPIES_PER_REQUEST_MAX } from "@yarrow/client/wire";
 import type { CopyFate, CopyFates, CopyQuestion } from "@yarrow/client/wire";
 import { z } from "zod";
-import { nextTurn } from "../../base/background.ts";
-import { nameProblem } from "../../base/document-name.ts";
+import { nextTurn } from "../../base/time/background.ts";
+import { nameProblem } from "../../base/text/document-name.ts";
 import { fatesUnder } from "../../features/files/copy-fates.ts";
 import { HttpError } from "../error-reply.ts";
 import { list } from "../route.ts";

@@ -1,6 +1,6 @@
 import { LARGE_COLLECTION_MS } from "@yarrow/client/wire";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { Problems } from "../../../src/base/problems.ts";
+import { Problems } from "../../../src/base/monitoring/problems.ts";
 import { LargeCollections } from "../../../src/features/collections/large-collections.ts";
 
 it("[COL34] reports a collection from four fifths of its limit, until it is smaller or unused", () => {

@@ -1,8 +1,8 @@
 /** The work that searching and listing avoid, and what happens when a search does not fit in memory. */
 import { afterEach, describe, expect, it, vi } from "vitest";
 import * as Y from "yjs";
-import { Child } from "../../../src/base/child.ts";
-import { memoryTest, threadHeapMib } from "../../../src/base/thread-memory.ts";
+import { Child } from "../../../src/base/threads/child.ts";
+import { memoryTest, threadHeapMib } from "../../../src/base/threads/thread-memory.ts";
 import { SharedWorkers } from "../../../src/engine/shared-workers.ts";
 import { WorkerPool } from "../../../src/engine/worker-pool.ts";
 import { lookUp } from "../../../src/settling/replicas.ts";

@@ -2,7 +2,7 @@
 import { applySharedPatch } from "@yarrow/content/shared-patch";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import * as Y from "yjs";
-import { performance } from "../../../src/base/performance.ts";
+import { performance } from "../../../src/base/time/performance.ts";
 import { Searcher } from "../../../src/features/conflicts/searcher.ts";
 import { SmallWrites } from "../../../src/features/content/small-writes.ts";
 import { WorkerPool } from "../../../src/engine/worker-pool.ts";

@@ -1,6 +1,6 @@
 /** Which writes are computed on the main thread, and how they share it. */
 import { afterEach, expect, it, vi } from "vitest";
-import { performance } from "../../../src/base/performance.ts";
+import { performance } from "../../../src/base/time/performance.ts";
 import { WorkerPool } from "../../../src/engine/worker-pool.ts";
 import {
   SMALL_DOCUMENT_BYTES_MAX,

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { Peer } from "../../../src/api/peer.ts";
-import { Problems } from "../../../src/base/problems.ts";
+import { Problems } from "../../../src/base/monitoring/problems.ts";
 import { FILE_BYTES_MAX, FILE_MEMORY_BYTES, RESUMABLE_STALLED_MS } from "../../../src/features/files/limits.ts";
 import { DISK_SPACE_POLL_MS, DiskSpace } from "../../../src/store/disk-space.ts";
 import { expendables } from "../../../src/store/expendable-files.ts";

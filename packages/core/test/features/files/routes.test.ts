@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { request } from "node:http";
 import { connect } from "node:net";
 import { expect, it, onTestFinished } from "vitest";
-import { uploads } from "../../../src/base/upload-budget.ts";
+import { uploads } from "../../../src/base/memory/upload-budget.ts";
 import { PIECE_BYTES } from "../../../src/companions/stored-file.ts";
 import { FILE_BYTES_MAX, FILE_MEMORY_BYTES } from "../../../src/features/files/limits.ts";
 import { until } from "../../peers.ts";

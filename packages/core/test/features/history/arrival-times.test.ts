@@ -1,6 +1,6 @@
 /** What instants mean, and what counts as old, where the clock of the machine was wrong. */
 import { describe, expect, it } from "vitest";
-import { createClock } from "../../../src/base/clock.ts";
+import { createClock } from "../../../src/base/time/clock.ts";
 import { ArrivalTimes } from "../../../src/features/history/arrival-times.ts";
 import type { ClockGap } from "../../../src/store/clock-gap-row.ts";
 

@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { prosemirrorJSONToYDoc } from "y-prosemirror";
 import * as Y from "yjs";
 import { LONG } from "../../../../../scripts/test/rounds.ts";
-import { uploads } from "../../../src/base/upload-budget.ts";
+import { uploads } from "../../../src/base/memory/upload-budget.ts";
 import { loadByUrl } from "../../../src/features/loading/load-by-url.ts";
 import { startPeer, until } from "../../peers.ts";
 import { startApplication } from "../../integration/application.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import * as Y from "yjs";
 import { LONG } from "../../../../../scripts/test/rounds.ts";
-import { readCacheUsage } from "../../../src/base/cache-accounts.ts";
+import { readCacheUsage } from "../../../src/base/caches/cache-accounts.ts";
 import { createPeer } from "../../../src/create-peer.ts";
 import { CommitMarks } from "../../../src/features/query/commit-marks.ts";
 import { IndexBudget, sharedBudgetMemory } from "../../../src/features/query/index-budget.ts";

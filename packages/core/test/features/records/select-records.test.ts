@@ -1,8 +1,8 @@
 /** A device's selection when its query is slow or cannot run. */
 import { YarrowError } from "@yarrow/protocol";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { createCounters } from "../../../src/base/counters.ts";
-import { Scheduler } from "../../../src/base/scheduler.ts";
+import { createCounters } from "../../../src/base/monitoring/counters.ts";
+import { Scheduler } from "../../../src/base/time/scheduler.ts";
 import { checkWhere } from "../../../src/features/query/check-where.ts";
 import { Queries } from "../../../src/features/query/queries.ts";
 import { TURN_RECORDS_MAX } from "../../../src/features/records/limits.ts";

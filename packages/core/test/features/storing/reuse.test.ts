@@ -1,6 +1,6 @@
 import { describe, expect, onTestFinished, test } from "vitest";
 import * as Y from "yjs";
-import { SpaceCaches } from "../../../src/base/space-caches.ts";
+import { SpaceCaches } from "../../../src/base/caches/space-caches.ts";
 import { recognizeStored, rememberStored } from "../../../src/features/loading/stored-states.ts";
 import { lookUp } from "../../../src/settling/replicas.ts";
 import { Table, docOf, textOf, type, withText, yjs } from "./table.ts";

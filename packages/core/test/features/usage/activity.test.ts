@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, it, vi } from "vitest";
-import { Activity, ACTIVITY_KEYS_MAX, ACTIVITY_WINDOW_MS } from "../../../src/base/activity.ts";
+import { Activity, ACTIVITY_KEYS_MAX, ACTIVITY_WINDOW_MS } from "../../../src/base/monitoring/activity.ts";
 import { askPeer } from "../../ask.ts";
 import { startPeer, temporaryFolder, until } from "../../peers.ts";
 import { connectSynced } from "../../stock-client.ts";

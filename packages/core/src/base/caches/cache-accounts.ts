@@ -5,8 +5,8 @@
 import { workerData } from "node:worker_threads";
 import { CACHE_KINDS, CACHE_NAMES } from "./cache-kinds.ts";
 import type { CacheKind, CacheName } from "./cache-kinds.ts";
-import { WHOLE_SHARES, budgetOf } from "./memory-budget.ts";
-import { lowestMemoryLimit } from "./memory-limit.ts";
+import { WHOLE_SHARES, budgetOf } from "../memory/memory-budget.ts";
+import { lowestMemoryLimit } from "../memory/memory-limit.ts";
 
 /** One thread's numbers, each in the order of `CACHE_NAMES`. All threads share the first two arrays. */
 export interface CacheAccounts {

@@ -7,7 +7,7 @@
  * 3. Nothing is sent before the child is ready. If it fails until then, the next launcher can therefore take its place.
  * 4. `ended` resolves when the child has exited, after its last answer.
  */
-import { withoutContext } from "./background.ts";
+import { withoutContext } from "../time/background.ts";
 import { READY, isEnvelope } from "./child-channel.ts";
 import type { Envelope, Send } from "./child-channel.ts";
 import type { ThreadMemory } from "./thread-memory.ts";

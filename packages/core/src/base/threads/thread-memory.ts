@@ -3,9 +3,9 @@
  * should fail only where the alternative is that the system kills the peer.
  */
 import { getHeapStatistics } from "node:v8";
-import { WORK_YOUNG_HEAP_MIB } from "./limits.ts";
-import { isMemorySmall } from "./memory-budget.ts";
-import { hardMemoryLimit, privateBytesOf } from "./memory-limit.ts";
+import { WORK_YOUNG_HEAP_MIB } from "../limits.ts";
+import { isMemorySmall } from "../memory/memory-budget.ts";
+import { hardMemoryLimit, privateBytesOf } from "../memory/memory-limit.ts";
 
 /** The part of the container's memory limit that the heap of one worker thread may take. */
 const THREAD_HEAP_PERCENT = 75;

@@ -15,17 +15,17 @@ const own = (import.meta.url as string | undefined) ?? "file:///bundle.cjs";
 const here = (own.endsWith(".ts") ? process.env["TEST_THREADS_URL"] : undefined) ?? own;
 const fromSource = here.endsWith(".ts");
 /** The command's bundle has all its files in one folder. */
-const isBundled = !/\/base\/thread-files\.[jt]s$/.test(here);
+const isBundled = !/\/base\/threads\/thread-files\.[jt]s$/.test(here);
 
 export type ThreadName = "work" | "archive" | "backup" | "projection" | "queries" | "query-watch";
 
 const FILES: Record<ThreadName, URL> = {
-  work: new URL("../threads/work-thread.js", here),
-  archive: new URL("../threads/archive-thread.js", here),
-  backup: new URL("../threads/backup-thread.js", here),
-  projection: new URL("../threads/projection-thread.js", here),
-  queries: new URL("../threads/query-process.js", here),
-  "query-watch": new URL("../threads/query-watch.js", here),
+  work: new URL("../../threads/work-thread.js", here),
+  archive: new URL("../../threads/archive-thread.js", here),
+  backup: new URL("../../threads/backup-thread.js", here),
+  projection: new URL("../../threads/projection-thread.js", here),
+  queries: new URL("../../threads/query-process.js", here),
+  "query-watch": new URL("../../threads/query-watch.js", here),
 };
 
 /** The sources run under type stripping with the workspace's own export condition; the built files need neither. */

@@ -1,6 +1,6 @@
 /** A file watcher for files that an operator may change while the peer runs. */
 import fs from "node:fs";
-import { messageOf } from "./error-message.ts";
+import { messageOf } from "../errors/error-message.ts";
 
 /** The polling interval. Polling is used because mounted volumes often deliver no change events. */
 const POLL_MS = 2_000;

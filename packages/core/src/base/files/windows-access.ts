@@ -1,6 +1,6 @@
 /** Access control lists, which take the place of file modes on Windows. Node.js has no API for them. */
 import path from "node:path";
-import { messageOf } from "./error-message.ts";
+import { messageOf } from "../errors/error-message.ts";
 
 /** libuv's `UV_FS_O_EXLOCK`: on Windows, opens a file only if no other handle can read or write it. */
 export const OPEN_UNSHARED = 0x1000_0000;

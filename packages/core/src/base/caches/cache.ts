@@ -6,7 +6,7 @@
  * those whose loss users would notice.
  */
 import type { CacheBudget } from "./cache-budget.ts";
-import { performance } from "./performance.ts";
+import { performance } from "../time/performance.ts";
 
 export interface CacheOptions<Key, Value> {
   /** The limit for the sum of the entries' sizes. An entry has the size 1 unless `set` is given another. */

@@ -14,7 +14,7 @@
 import { clearInterval, setInterval } from "node:timers";
 import { DOCUMENT_BYTES_MAX } from "@yarrow/protocol";
 import { budgetOf } from "./memory-budget.ts";
-import { performance } from "./performance.ts";
+import { performance } from "../time/performance.ts";
 
 /**
  * Memory for the HTTP bodies and WebSocket messages that a process is receiving. It shrinks with the container's memory

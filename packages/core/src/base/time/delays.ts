@@ -8,7 +8,7 @@ import {
   EARLY_REQUEST_MS,
   LATE_REQUEST_MS,
   TRANSFER_STALL_MS,
-} from "./limits.ts";
+} from "../limits.ts";
 
 export interface ArchiveDelays {
   /** How often the log is polled. */

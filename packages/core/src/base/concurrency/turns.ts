@@ -5,7 +5,7 @@
  * Both share one queue, so that a client's old connection has ended before its new one begins. The number of open
  * connections bounds the queue.
  */
-import { SavedContext, setImmediate } from "./background.ts";
+import { SavedContext, setImmediate } from "../time/background.ts";
 
 /** Connections that begin or end in one turn of the event loop. Higher: longer pauses during a reconnection storm. */
 export const CONNECTIONS_PER_TURN_MAX = 32;

@@ -1,7 +1,7 @@
 /** The wait of `Peer.ready`, for one replica and for a host. */
 import { YarrowError } from "@yarrow/protocol";
-import { sleep } from "./background.ts";
-import { performance } from "./performance.ts";
+import { sleep } from "../time/background.ts";
+import { performance } from "../time/performance.ts";
 
 const POLL_MS = 20;
 

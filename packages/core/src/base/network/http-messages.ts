@@ -3,7 +3,7 @@ import { createServer, ServerResponse } from "node:http";
 import type { IncomingMessage, Server } from "node:http";
 import type { Socket } from "node:net";
 import { TLSSocket } from "node:tls";
-import { LINGER_IDLE_MS, LINGER_MAX_MS } from "./limits.ts";
+import { LINGER_IDLE_MS, LINGER_MAX_MS } from "../limits.ts";
 
 export interface Target {
   /** Exactly as in the request, without percent-decoding or resolving dot segments. */

@@ -7,7 +7,7 @@ import { YarrowError } from "@yarrow/protocol";
 import { removeSync, renameSync } from "./held-files.ts";
 import { usableDataFolder, usablePath } from "./windows-path.ts";
 import { OPEN_UNSHARED, restrictAccess } from "./windows-access.ts";
-import { messageOf } from "./error-message.ts";
+import { messageOf } from "../errors/error-message.ts";
 
 /**
  * Creates the folder and its parents if needed, and syncs them to disk. Node's recursive `mkdir` is avoided because it

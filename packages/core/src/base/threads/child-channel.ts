@@ -8,7 +8,7 @@
 import type { Readable, Writable } from "node:stream";
 import { workerData } from "node:worker_threads";
 import type { MessagePort } from "node:worker_threads";
-import type { CacheAccounts } from "./cache-accounts.ts";
+import type { CacheAccounts } from "../caches/cache-accounts.ts";
 
 /** Every message names its job. */
 export interface Envelope {

@@ -2,8 +2,8 @@
  * A token-bucket rate limiter per key. Only recently active keys are stored. When there are too many, the least
  * recently used key is evicted and gets its full budget back.
  */
-import { Cache } from "./cache.ts";
-import { performance } from "./performance.ts";
+import { Cache } from "../caches/cache.ts";
+import { performance } from "../time/performance.ts";
 
 /**
  * The number of keys that a rate limiter tracks. Higher: more memory, about 200 bytes per key. Lower: a client with

@@ -5,7 +5,7 @@
 import fs from "node:fs";
 import { rename, rm } from "node:fs/promises";
 import path from "node:path";
-import { sleep } from "./background.ts";
+import { sleep } from "../time/background.ts";
 
 /** The pauses between attempts, about two seconds in all. */
 const PAUSES_MS = process.platform === "win32" ? [1, 5, 20, 50, 100, 200, 400, 600, 600] : [];

@@ -7,7 +7,7 @@ import type { Server as HttpServer } from "node:http";
 import { createServer, isIP } from "node:net";
 import type { AddressInfo, Server } from "node:net";
 import { YarrowError } from "@yarrow/protocol";
-import { messageOf } from "./error-message.ts";
+import { messageOf } from "../errors/error-message.ts";
 import { formatHostPort } from "./host-port.ts";
 import type { HostPort } from "./host-port.ts";
 

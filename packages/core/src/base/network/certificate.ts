@@ -10,8 +10,8 @@ import path from "node:path";
 import tls from "node:tls";
 import type { SecureContext, SecureContextOptions } from "node:tls";
 import { YarrowError } from "@yarrow/protocol";
-import { messageOf } from "./error-message.ts";
-import { decodeSavedText } from "./text-decoding.ts";
+import { messageOf } from "../errors/error-message.ts";
+import { decodeSavedText } from "../text/text-decoding.ts";
 
 export interface CertificateFiles {
   /** The path of the certificate and its chain. */

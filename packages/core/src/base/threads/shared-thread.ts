@@ -9,7 +9,7 @@
 import { serveJobs } from "./child-channel.ts";
 import type { Send } from "./child-channel.ts";
 import type { Child, ChildJob } from "./child.ts";
-import { messageOf } from "./error-message.ts";
+import { messageOf } from "../errors/error-message.ts";
 
 export interface TenantEnd {
   /** Undefined if the tenant finished or was asked to leave. */

@@ -6,13 +6,13 @@
  */
 import type { Socket } from "node:net";
 import type { ResourceLimits, WorkerOptions } from "node:worker_threads";
-import { createThreadAccounts, followThreadAccounts } from "./cache-accounts.ts";
+import { createThreadAccounts, followThreadAccounts } from "../caches/cache-accounts.ts";
 import { ANSWERS_DESCRIPTOR, JOBS_DESCRIPTOR, pipeChannel, portChannel } from "./child-channel.ts";
 import type { ThreadData } from "./child-channel.ts";
 import { Child } from "./child.ts";
 import type { Launcher } from "./child.ts";
-import { isMemorySmall } from "./memory-budget.ts";
-import { privateBytesOf } from "./memory-limit.ts";
+import { isMemorySmall } from "../memory/memory-budget.ts";
+import { privateBytesOf } from "../memory/memory-limit.ts";
 import { THREAD_FLAGS, threadFile } from "./thread-files.ts";
 import type { ThreadName } from "./thread-files.ts";
 import { childProcesses, threadHeapMib } from "./thread-memory.ts";
