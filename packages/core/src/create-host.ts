@@ -14,7 +14,7 @@ import {
   spaceFolder,
   spaceNameProblem,
 } from "./scopes/space-name.ts";
-import { withSnapshot } from "./store/snapshots.ts";
+import { withSnapshot } from "./store/connections/snapshots.ts";
 import { followInvitation } from "./join.ts";
 import { createCredentials, TrustedKeys } from "./members/credentials.ts";
 import { checkInvitation, checkParts, checkRole, checkText, checkUrls, invalid, mustBe } from "./options.ts";
@@ -25,7 +25,7 @@ import { Host } from "./spaces/host.ts";
 import type { SpacePlan } from "./spaces/space.ts";
 import type { Plans } from "./spaces/space-set.ts";
 import { refuseHalfRestored } from "./store/database-file.ts";
-import { lockFolders } from "./store/lock.ts";
+import { lockFolders } from "./store/startup/lock.ts";
 import { registerHost } from "./settling/replicas.ts";
 
 type OpenPeer = (options: CheckedOptions, hosting: Hosting) => Promise<Peer>;

@@ -29,7 +29,7 @@ import { createStatusReader } from "./peer-status.ts";
 import { withOptionChecks } from "./scopes/method-options.ts";
 import { callMethod, createRoutedMethods, OPERATIONS, OTHER_OPERATIONS } from "./scopes/operations.ts";
 import type { RoutedMethod } from "./scopes/operations.ts";
-import { findRetained } from "./store/old-files.ts";
+import { findRetained } from "./store/damage/old-files.ts";
 import { asOperator, operator } from "./documents/actor.ts";
 
 type Methods = Pick<Peer, RoutedMethod>;

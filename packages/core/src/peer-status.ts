@@ -6,7 +6,7 @@ import type { LinkStatus, PeerStatus } from "./api/status.ts";
 import { formatKey } from "./members/credentials.ts";
 import { isPeerName } from "./members/peer-names.ts";
 import { adviceFor } from "./links/link-advice.ts";
-import { expendableBytes } from "./store/expendable-files.ts";
+import { expendableBytes } from "./store/disk-space/expendable-files.ts";
 import type { PeerContext } from "./peer-context.ts";
 
 export function createStatusReader(running: PeerContext): () => PeerStatus {

@@ -1,6 +1,6 @@
 /** Sizes libuv's thread pool for a daemon with spaces, whose disk syncs would otherwise need worker threads. */
 
-/** Enough for 19 syncs of commits and 4 of an archive, with one thread left. See `store/sync-pool.ts` in the core. */
+/** Enough for 19 syncs of commits and 4 of an archive, with one thread left. See `store/durability/sync-pool.ts` in the core. */
 const THREADS = 24;
 
 /**

@@ -10,7 +10,7 @@ import { RunningPeer } from "../../../core/src/peer.ts";
 import { FileWatch } from "../../../core/src/repair/file-watch.ts";
 import { lookUp } from "../../../core/src/settling/replicas.ts";
 import { settled } from "../../../core/src/settling/settled.ts";
-import { closeConnectionTo, keepConnectionTo } from "../../../core/src/store/kept-connection.ts";
+import { closeConnectionTo, keepConnectionTo } from "../../../core/src/store/connections/kept-connection.ts";
 import { oneOf } from "./chance.ts";
 import { Lane, pass } from "./time.ts";
 

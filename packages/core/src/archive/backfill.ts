@@ -7,7 +7,7 @@ import { assert, isAlive, lastErasure, toHex } from "@yarrow/protocol";
 import { encodeDifference, pastRecord } from "@yarrow/replica";
 import type { DocumentRow, Store } from "@yarrow/replica";
 import { readAlive, readSmall, unlessDamaged } from "../documents/reader.ts";
-import { withSnapshot } from "../store/snapshots.ts";
+import { withSnapshot } from "../store/connections/snapshots.ts";
 import type { Walk } from "./archive-mark.ts";
 import type { ArchiveReader, KeyRange } from "./archive-reader.ts";
 import { createRow } from "./archive-row.ts";

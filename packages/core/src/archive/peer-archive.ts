@@ -15,7 +15,7 @@ import { startThread } from "../base/threads/start-thread.ts";
 import type { Authorities } from "../base/network/trusted-authorities.ts";
 import type { Deadline, Scheduler } from "../base/time/scheduler.ts";
 import type { ArchiveOptions, ArchiveStatus } from "../api/archive.ts";
-import { reserveArchiveSyncs } from "../store/sync-pool.ts";
+import { reserveArchiveSyncs } from "../store/durability/sync-pool.ts";
 import type { ArchiveCommand, ArchiveReport, ArchiveSetup, ArchiveState, ProbeReport } from "./archive-messages.ts";
 import type { ProbeArchive } from "./open-archive.ts";
 

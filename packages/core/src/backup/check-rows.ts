@@ -3,14 +3,14 @@
  * and holds one row in memory at a time.
  */
 import type Database from "better-sqlite3";
-import { checksumOf, textSeed } from "../store/checksum.ts";
-import { DOCUMENT_COLUMNS } from "../store/document-statements.ts";
-import { isSoundDocument } from "../store/document-table.ts";
-import { isSoundMeta } from "../store/identity-table.ts";
-import { logSeed } from "../store/log-table.ts";
-import { checkpointSeed, snapshotSeed } from "../store/snapshot-table.ts";
-import { isSoundTotals } from "../store/totals.ts";
-import type { TotalsRow } from "../store/totals.ts";
+import { checksumOf, textSeed } from "../store/damage/checksum.ts";
+import { DOCUMENT_COLUMNS } from "../store/tables/document-statements.ts";
+import { isSoundDocument } from "../store/tables/document-table.ts";
+import { isSoundMeta } from "../store/tables/identity-table.ts";
+import { logSeed } from "../store/tables/log-table.ts";
+import { checkpointSeed, snapshotSeed } from "../store/tables/snapshot-table.ts";
+import { isSoundTotals } from "../store/tables/totals.ts";
+import type { TotalsRow } from "../store/tables/totals.ts";
 import type { BackupManifest } from "../api/backup.ts";
 import type { Report } from "./progress.ts";
 

@@ -1,6 +1,6 @@
 /** Removes the free pages from the copy of a database that is about to become a backup. */
 import Database from "better-sqlite3";
-import { convertToIncremental, countFreePages, isIncremental } from "../store/vacuum.ts";
+import { convertToIncremental, countFreePages, isIncremental } from "../store/disk-space/vacuum.ts";
 
 /** If the copy is damaged or the disk is too full for this, it stays as it is, because it is still worth keeping. */
 export function dropFreePages(file: string): void {

@@ -22,8 +22,8 @@ import { isDatabase } from "./manifest.ts";
 import { storedReplicas } from "./stored-spaces.ts";
 import { refuseInUse } from "./verify-backup.ts";
 import { readDocument, unlessDamaged } from "../documents/reader.ts";
-import { withSnapshot, withFileSnapshot } from "../store/snapshots.ts";
-import { translateError } from "../store/sqlite-error.ts";
+import { withSnapshot, withFileSnapshot } from "../store/connections/snapshots.ts";
+import { translateError } from "../store/connections/sqlite-error.ts";
 import { DATABASE_FILE, isCutToNothing } from "../store/database-file.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 

@@ -3,7 +3,7 @@
  * erasure.
  */
 import type { Incarnation } from "@yarrow/protocol";
-import { WIPED } from "../store/scrub-schedule.ts";
+import { WIPED } from "../store/scrubbing/scrub-schedule.ts";
 import { openAtRest } from "./read-database.ts";
 
 /**

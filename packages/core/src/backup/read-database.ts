@@ -3,11 +3,11 @@ import Database from "better-sqlite3";
 import type { ClusterId, PeerId } from "@yarrow/protocol";
 import { toHex } from "@yarrow/protocol";
 import { Inspector, RESERVED_PREFIX, endOfPrefix } from "@yarrow/replica";
-import { Connection } from "../store/connection.ts";
-import { COUNT_RANGE } from "../store/document-statements.ts";
-import { unsealId } from "../store/identity-table.ts";
+import { Connection } from "../store/connections/connection.ts";
+import { COUNT_RANGE } from "../store/tables/document-statements.ts";
+import { unsealId } from "../store/tables/identity-table.ts";
 import { SqliteStore } from "../store/sqlite-store.ts";
-import { LAST_SEQUENCE, LOG_ROWS } from "../store/totals.ts";
+import { LAST_SEQUENCE, LOG_ROWS } from "../store/tables/totals.ts";
 import type { BackupManifest } from "../api/backup.ts";
 
 export type DatabaseFacts = Pick<

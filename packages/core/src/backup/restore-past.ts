@@ -9,7 +9,7 @@ import type { ClusterId, PeerId } from "@yarrow/protocol";
 import { Inspector, writePast } from "@yarrow/replica";
 import type { WrittenPast } from "@yarrow/replica";
 import { HistoryGoneError, formatInstant } from "../features/history/history-gone.ts";
-import { Connection } from "../store/connection.ts";
+import { Connection } from "../store/connections/connection.ts";
 import { writeSignInKeys } from "../members/auth-keys.ts";
 import { openSqliteStore } from "../store/open-store.ts";
 import { SqliteStore } from "../store/sqlite-store.ts";

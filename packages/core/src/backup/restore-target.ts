@@ -17,11 +17,11 @@ import { YarrowError } from "@yarrow/protocol";
 
 import { removeSync, renameSync } from "../base/files/held-files.ts";
 import { SPACES_FOLDER } from "../scopes/space-name.ts";
-import { FREE_BYTES_MIN, readFreeBytes } from "../store/boot-check.ts";
-import { clearMarks } from "../store/damage-mark.ts";
+import { FREE_BYTES_MIN, readFreeBytes } from "../store/startup/boot-check.ts";
+import { clearMarks } from "../store/damage/damage-mark.ts";
 import { DATABASE_FILE, isHalfRestored, LOCK_FILE, RESTORING } from "../store/database-file.ts";
-import { lockFolders } from "../store/lock.ts";
-import type { FolderLock } from "../store/lock.ts";
+import { lockFolders } from "../store/startup/lock.ts";
+import type { FolderLock } from "../store/startup/lock.ts";
 import { createPrivateFolder, giveToOwner, syncFolder, createDataFolder } from "../base/files/private-file.ts";
 
 /**

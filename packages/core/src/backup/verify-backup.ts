@@ -6,7 +6,7 @@ import fs from "node:fs";
 import { YarrowError } from "@yarrow/protocol";
 import { messageOf } from "../base/errors/error-message.ts";
 import { SCHEMA_NEWEST, tablesVersion } from "../store/migrations.ts";
-import { descriptorOf } from "../store/open-files.ts";
+import { descriptorOf } from "../store/startup/open-files.ts";
 import { checkRows } from "./check-rows.ts";
 import { isSealed, readManifest } from "./manifest.ts";
 import type { BackupManifest } from "../api/backup.ts";

@@ -14,10 +14,10 @@ import { PROJECTION_FILE, PROJECTION_SCHEMA } from "../features/query/projection
 import { removeProjection, storedVersion } from "../features/query/projection-table.ts";
 import { markUnfilled, readVersion } from "../features/query/text-indexes.ts";
 import { DATABASE_FILE } from "../store/database-file.ts";
-import { unsealId } from "../store/identity-table.ts";
+import { unsealId } from "../store/tables/identity-table.ts";
 import { migrate } from "../store/migrations.ts";
 import { openSqliteStore } from "../store/open-store.ts";
-import { WIPED } from "../store/scrub-schedule.ts";
+import { WIPED } from "../store/scrubbing/scrub-schedule.ts";
 import { stagingFolder } from "./staging.ts";
 
 export interface CheckCopy {

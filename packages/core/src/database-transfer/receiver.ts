@@ -19,10 +19,10 @@ import { createDataFolder, createPrivateFolder, giveToOwner, syncFolder } from "
 import { PROJECTION_FILE } from "../features/query/projection-schema.ts";
 import { hasProjection, removeProjection } from "../features/query/projection-table.ts";
 import type { PeerCredentials } from "../members/credentials.ts";
-import { FREE_BYTES_MIN, readFreeBytes } from "../store/boot-check.ts";
-import { clearMarks, wasUsed } from "../store/damage-mark.ts";
+import { FREE_BYTES_MIN, readFreeBytes } from "../store/startup/boot-check.ts";
+import { clearMarks, wasUsed } from "../store/damage/damage-mark.ts";
 import { DATABASE_FILE, isHalfRestored } from "../store/database-file.ts";
-import { lockFolders } from "../store/lock.ts";
+import { lockFolders } from "../store/startup/lock.ts";
 import { SCHEMA_NEWEST } from "../store/migrations.ts";
 import type { CheckCopy } from "./check-copy.ts";
 import { findGiver } from "./find-giver.ts";

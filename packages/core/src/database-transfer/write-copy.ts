@@ -8,8 +8,8 @@ import type { Report } from "../backup/progress.ts";
 import { openAtRest } from "../backup/read-database.ts";
 import { createPrivateFile } from "../base/files/private-file.ts";
 import { DATABASE_FILE, databaseFile } from "../store/database-file.ts";
-import { syncSnapshot } from "../store/sync-file.ts";
-import { LAST_SEQUENCE } from "../store/totals.ts";
+import { syncSnapshot } from "../store/durability/sync-file.ts";
+import { LAST_SEQUENCE } from "../store/tables/totals.ts";
 import { stagingFolder } from "./staging.ts";
 
 export interface WriteCopy {

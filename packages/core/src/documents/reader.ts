@@ -11,7 +11,7 @@ import { Inspector, awaitsRefill, isLost, loadDoc, mergeUpdates, readStored, rea
 import type { ArrivalSequence, DocumentRow, InspectedDocument, Replica, ReplicaDocument, Store } from "@yarrow/replica";
 import type * as Y from "yjs";
 import { reads } from "../base/memory/read-budget.ts";
-import { noteDamaged } from "../store/found-damage.ts";
+import { noteDamaged } from "../store/damage/found-damage.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 
 export type Reading =

@@ -1,5 +1,5 @@
 /**
- * Decides to which data folders a worker thread keeps a connection (`store/kept-connection.ts`). It runs on the main
+ * Decides to which data folders a worker thread keeps a connection (`store/connections/kept-connection.ts`). It runs on the main
  * thread, so that all workers share one budget.
  *
  * Invariants

@@ -3,7 +3,7 @@
  * processed as one step. This gives group commit: the next batch accumulates during a commit, and an idle peer adds no
  * delay. On a peer near its limit, keystrokes wait a few milliseconds for a shared step (`relay/step-pacer.ts`).
  *
- * On a slow disk, a step's commit is synced in the thread pool (`store/sync-schedule.ts`). The loop holds the step's
+ * On a slow disk, a step's commit is synced in the thread pool (`store/durability/sync-schedule.ts`). The loop holds the step's
  * effects until then. Sockets are still accepted and read meanwhile, and their events form the next batch.
  *
  * Invariants
@@ -25,7 +25,7 @@ import type { AwarenessStep, SessionEffect, SessionEvent } from "@yarrow/relay";
 import { clearImmediate, clearTimeout, setImmediate, setTimeout, withoutContext } from "../base/time/background.ts";
 import { BACKLOG_BYTES_MAX, STEP_UPDATE_BYTES } from "../base/limits.ts";
 import { idleMs, performance } from "../base/time/performance.ts";
-import type { SyncSchedule } from "../store/sync-schedule.ts";
+import type { SyncSchedule } from "../store/durability/sync-schedule.ts";
 
 export type Input = Event | SessionEvent;
 export type Output = Effect | SessionEffect;

@@ -18,7 +18,7 @@ import { nextTurn, withoutContext } from "../base/time/background.ts";
 import { messageOf } from "../base/errors/error-message.ts";
 import type { Problems } from "../base/monitoring/problems.ts";
 import type { Deadline, PartName, Scheduler } from "../base/time/scheduler.ts";
-import type { LogMark } from "../store/log-mark.ts";
+import type { LogMark } from "../store/metadata/log-mark.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 
 export interface Change {

@@ -9,7 +9,7 @@ import type { Socket } from "node:net";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { YarrowError } from "@yarrow/protocol";
-import { isHeld } from "../store/lock-holder.ts";
+import { isHeld } from "../store/startup/lock-holder.ts";
 import { authenticatePipe } from "./control-pipe.ts";
 import { SPACES_FOLDER } from "../scopes/space-name.ts";
 import { findSocketLocations } from "./control-path.ts";

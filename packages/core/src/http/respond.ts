@@ -8,7 +8,7 @@ import { isDryRun } from "../scopes/method-options.ts";
 import { OPERATIONS, operationOfRoute } from "../scopes/operations.ts";
 import type { Operation } from "../scopes/operations.ts";
 import { spaceOf } from "../scopes/space-name.ts";
-import { DISK_STALLED } from "../store/disk-stall.ts";
+import { DISK_STALLED } from "../store/durability/disk-stall.ts";
 import { isRevoking, markRevoking } from "../auth/revoker.ts";
 import { readBody, readIgnoredFields } from "./body.ts";
 import type { Sender } from "./body.ts";

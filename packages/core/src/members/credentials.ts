@@ -17,7 +17,7 @@ import { Members } from "./members.ts";
 import { formatKey, isSignedBy, KEY_START, parseKey, publicBytes, signBytes } from "./public-key.ts";
 import type { LogLine } from "../base/monitoring/log.ts";
 import { decodeSavedText } from "../base/text/text-decoding.ts";
-import { checkRights } from "../store/boot-check.ts";
+import { checkRights } from "../store/startup/boot-check.ts";
 import { PeerTls } from "./peer-tls.ts";
 import { createDataFolder, replaceFile } from "../base/files/private-file.ts";
 

@@ -8,7 +8,7 @@ import { PEER_NAME_LENGTH_MAX, YarrowError } from "@yarrow/protocol";
 import type { PeerId } from "@yarrow/protocol";
 import type { Fact } from "@yarrow/replica";
 import type { LogLine } from "../base/monitoring/log.ts";
-import type { PeerNamesRow } from "../store/peer-names-row.ts";
+import type { PeerNamesRow } from "../store/metadata/peer-names-row.ts";
 
 /** Names of other peers that are remembered. Beyond this, the one that linked longest ago is forgotten. */
 const PEER_NAMES_MAX = 1_024;

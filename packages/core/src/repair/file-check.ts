@@ -4,7 +4,7 @@
  */
 import Database from "better-sqlite3";
 import { databaseFile } from "../store/database-file.ts";
-import { mayBeDamage, translateError } from "../store/sqlite-error.ts";
+import { mayBeDamage, translateError } from "../store/connections/sqlite-error.ts";
 
 export interface FileCheckJob {
   readonly kind: "check-file";

@@ -14,7 +14,7 @@ import { messageOf } from "../base/errors/error-message.ts";
 import type { LogLine } from "../base/monitoring/log.ts";
 import { replaceFile } from "../base/files/private-file.ts";
 import type { Problems } from "../base/monitoring/problems.ts";
-import { mayRepairItself, requestRepair } from "../store/damage-mark.ts";
+import { mayRepairItself, requestRepair } from "../store/damage/damage-mark.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 import type { FileCheckJob, FileCheckResult } from "./file-check.ts";
 

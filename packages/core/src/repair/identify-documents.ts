@@ -11,7 +11,7 @@ import type Database from "better-sqlite3";
 import { isAlive, lastErasure } from "@yarrow/protocol";
 import type { DocumentKey } from "@yarrow/protocol";
 import { checkStoredName } from "@yarrow/replica";
-import { checksumOfRow } from "../store/document-table.ts";
+import { checksumOfRow } from "../store/tables/document-table.ts";
 import type { PageSurvey } from "./page-survey.ts";
 import { keyOf } from "./salvage-rows.ts";
 

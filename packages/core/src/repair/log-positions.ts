@@ -9,7 +9,7 @@
  */
 import { randomBytes } from "node:crypto";
 import type Database from "better-sqlite3";
-import type { TotalsRow } from "../store/totals.ts";
+import type { TotalsRow } from "../store/tables/totals.ts";
 import type { PageSurvey } from "./page-survey.ts";
 import { SNAPSHOT_INDEX } from "./salvage-rows.ts";
 

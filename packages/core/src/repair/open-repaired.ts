@@ -1,7 +1,7 @@
 /** Opens a peer's store. An error that may mean damage leads to a check of the file, and only a failed check to a repair. */
 import { runInBackupThread } from "../backup/run-backup.ts";
 import type { LogLine } from "../base/monitoring/log.ts";
-import { requestRepair } from "../store/damage-mark.ts";
+import { requestRepair } from "../store/damage/damage-mark.ts";
 import { openSqliteStore } from "../store/open-store.ts";
 import type { SqliteStoreOptions } from "../store/open-store.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";

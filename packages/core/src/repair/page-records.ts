@@ -3,7 +3,14 @@
  * used, and the work for a whole file is linear in its size.
  */
 import { DOCUMENT_BYTES_MAX } from "@yarrow/protocol";
-import { INNER_INDEX, INNER_TABLE, LEAF_INDEX, LEAF_TABLE, localBytes, readVarint } from "../store/tree-page.ts";
+import {
+  INNER_INDEX,
+  INNER_TABLE,
+  LEAF_INDEX,
+  LEAF_TABLE,
+  localBytes,
+  readVarint,
+} from "../store/scrubbing/tree-page.ts";
 import { FILE_HEAD_BYTES } from "./page-file.ts";
 import type { PageFile } from "./page-file.ts";
 

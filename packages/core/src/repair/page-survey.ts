@@ -6,7 +6,7 @@
  * the trees, the freelist and the pointer map. A damaged witness abstains, and a stale one is outvoted. A tie counts as
  * in use, because later steps discard outdated rows, while a row that is left out may be the only copy.
  */
-import { INNER_TABLE } from "../store/tree-page.ts";
+import { INNER_TABLE } from "../store/scrubbing/tree-page.ts";
 import { isFileHead } from "./page-file.ts";
 import type { PageFile } from "./page-file.ts";
 import { readNode, RecordReader } from "./page-records.ts";

@@ -2,7 +2,7 @@
 import fs from "node:fs";
 import path from "node:path";
 import { replaceFile } from "../base/files/private-file.ts";
-import { REPAIRS_FILE } from "../store/repaired-file.ts";
+import { REPAIRS_FILE } from "../store/damage/repaired-file.ts";
 
 /** What a repair could not save. */
 export interface Loss {

@@ -8,8 +8,8 @@ import type { Fact, Replica, ReplicaStatus } from "@yarrow/replica";
 import { messageOf } from "../base/errors/error-message.ts";
 import type { LogLine } from "../base/monitoring/log.ts";
 import type { Problems } from "../base/monitoring/problems.ts";
-import { mayRepairItself, onDamage, recordNeighbour } from "../store/damage-mark.ts";
-import { findRetained, removeRetained } from "../store/old-files.ts";
+import { mayRepairItself, onDamage, recordNeighbour } from "../store/damage/damage-mark.ts";
+import { findRetained, removeRetained } from "../store/damage/old-files.ts";
 import { readRepairRecord, writeRepairRecord } from "./repair-record.ts";
 import type { RepairRecord } from "./repair-record.ts";
 

@@ -1,8 +1,8 @@
 /** Fills the table `meta` of a repaired database from the old one and from its copy in the data folder. */
 import type Database from "better-sqlite3";
 import { YarrowError } from "@yarrow/protocol";
-import { isSoundMeta } from "../store/identity-table.ts";
-import { BOOT_KEY, COPIED_KEYS, readMetaCopy } from "../store/meta-copy.ts";
+import { isSoundMeta } from "../store/tables/identity-table.ts";
+import { BOOT_KEY, COPIED_KEYS, readMetaCopy } from "../store/damage/meta-copy.ts";
 import { migrate } from "../store/migrations.ts";
 import type { PageSurvey } from "./page-survey.ts";
 

@@ -10,7 +10,7 @@ import type { IncomingMessage } from "node:http";
 import type { WebSocket } from "ws";
 import { Cache } from "../base/caches/cache.ts";
 import { truncateReason } from "../base/network/web-sockets.ts";
-import { DISK_STALLED } from "../store/disk-stall.ts";
+import { DISK_STALLED } from "../store/durability/disk-stall.ts";
 
 export const CLOSE_GOING_AWAY = 1012;
 export const CLOSE_TRY_LATER = 1013;

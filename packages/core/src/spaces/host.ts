@@ -30,7 +30,7 @@ import { PeerListeners } from "../engine/peer-listeners.ts";
 import { formatKey } from "../members/credentials.ts";
 import type { PeerCredentials } from "../members/credentials.ts";
 import type { Backend } from "../server/backend.ts";
-import { DISK_STALLED } from "../store/disk-stall.ts";
+import { DISK_STALLED } from "../store/durability/disk-stall.ts";
 import { EarlyRequests } from "../server/early-requests.ts";
 import { ProcessFrontend } from "../server/frontend.ts";
 import type { FrontendParts } from "../server/frontend.ts";

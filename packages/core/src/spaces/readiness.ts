@@ -13,7 +13,7 @@ import { UNLISTED } from "../scopes/space-name.ts";
 import type { LinkStatus } from "../api/status.ts";
 import type { Awaited } from "../base/concurrency/wait-until-ready.ts";
 import { isNotHosted } from "../links/not-hosted.ts";
-import { DISK_STALLED } from "../store/disk-stall.ts";
+import { DISK_STALLED } from "../store/durability/disk-stall.ts";
 import type { Directory } from "./directory.ts";
 import type { Space } from "./space.ts";
 

@@ -17,7 +17,7 @@ import { serveTenants } from "../base/threads/shared-thread.ts";
 import type { Tenant } from "../base/threads/shared-thread.ts";
 import { SpaceCaches } from "../base/caches/space-caches.ts";
 import { Authorities, setDefaultAuthorities } from "../base/network/trusted-authorities.ts";
-import { withSnapshot } from "../store/snapshots.ts";
+import { withSnapshot } from "../store/connections/snapshots.ts";
 
 /** How often to check whether a folder that is isolated or in its initial sync can be archived yet. */
 const LOOK_MS = 1_000;

@@ -5,7 +5,7 @@ import { messageOf } from "../base/errors/error-message.ts";
 import { describe } from "../documents/describe.ts";
 import type { Job, JobResult, TaskModule, TaskResult, TaskWork } from "../engine/jobs.ts";
 import type { Tasks } from "../engine/tasks.ts";
-import { takeDamaged } from "../store/found-damage.ts";
+import { takeDamaged } from "../store/damage/found-damage.ts";
 
 /** These modules pull in most of the engine or large libraries, so they are loaded on demand. */
 const MODULES: Record<TaskModule, () => Promise<{ readonly TASKS: Tasks }>> = {

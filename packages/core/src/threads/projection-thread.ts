@@ -22,8 +22,8 @@ import { ProjectionTable, removeProjection, wipeProjection } from "../features/q
 import { Projector } from "../features/query/projector.ts";
 import { PROJECTION_PAUSED_HEAP_BYTES_MAX } from "../features/query/query-limits.ts";
 import type { TextIndex } from "../features/query/text-indexes.ts";
-import { takeDamaged } from "../store/found-damage.ts";
-import { ReplicaSource } from "../store/snapshots.ts";
+import { takeDamaged } from "../store/damage/found-damage.ts";
+import { ReplicaSource } from "../store/connections/snapshots.ts";
 
 type ProjectionTenant = Tenant<ProjectionSetup, ProjectionCommand, ProjectionReport>;
 

@@ -11,7 +11,7 @@ import { lowerThreadPriority } from "../base/threads/lower-priority.ts";
 import { closeTaskCaches } from "../base/caches/space-caches.ts";
 import type { WorkAnswer } from "../engine/shared-workers.ts";
 import type { Batch, BatchResult, CloseFolder, Job, JobResult } from "../engine/jobs.ts";
-import { closeConnectionTo, keepConnectionTo } from "../store/kept-connection.ts";
+import { closeConnectionTo, keepConnectionTo } from "../store/connections/kept-connection.ts";
 
 type DoJob = (job: Job) => Promise<JobResult>;
 

@@ -9,7 +9,7 @@ import type { ObjectStore } from "../../src/archive/object-store/object-store.ts
 import { readDocument } from "../../src/archive/read-archive.ts";
 import { performance } from "../../src/base/time/performance.ts";
 import { unlessAborted } from "../../src/base/concurrency/unless-aborted.ts";
-import { withSnapshot } from "../../src/store/snapshots.ts";
+import { withSnapshot } from "../../src/store/connections/snapshots.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";
 import { turn, write } from "./archived.ts";
 import { MemoryStore } from "./memory-store.ts";

@@ -9,7 +9,7 @@ import type { ArchiveReport } from "../../src/archive/archive-messages.ts";
 import { Archiver } from "../../src/archive/archiver.ts";
 import { PeerArchive } from "../../src/archive/peer-archive.ts";
 import { readDocument } from "../../src/archive/read-archive.ts";
-import { withSnapshot } from "../../src/store/snapshots.ts";
+import { withSnapshot } from "../../src/store/connections/snapshots.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { archived, turn, write } from "./archived.ts";
 import { MemoryStore } from "./memory-store.ts";

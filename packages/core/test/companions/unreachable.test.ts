@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from "vitest";
 import * as Y from "yjs";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { countDocuments, exportDocuments } from "../../src/backup/export-documents.ts";
-import { withSnapshot } from "../../src/store/snapshots.ts";
+import { withSnapshot } from "../../src/store/connections/snapshots.ts";
 import { ROUTES } from "../../src/http/route-list.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { connectClient } from "../stock-client.ts";

@@ -6,7 +6,7 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { stagingFolder } from "../../src/database-transfer/staging.ts";
 import { lookUp } from "../../src/settling/replicas.ts";
-import { evictOldest } from "../../src/store/expendable-files.ts";
+import { evictOldest } from "../../src/store/disk-space/expendable-files.ts";
 import { withDelays } from "../delays.ts";
 import { BRIEF, NOWHERE, put, start } from "../deploys/instances.ts";
 import { temporaryFolder, until } from "../peers.ts";

@@ -7,7 +7,7 @@ import { ERASURE_STEP } from "@yarrow/protocol";
 import { IS_FULL_RUN } from "../../../../scripts/test/rounds.ts";
 import { mayHold } from "../../src/backup/may-hold.ts";
 import type { Peer } from "../../src/api/peer.ts";
-import { FreeSpaceScrubber } from "../../src/store/free-space-scrub.ts";
+import { FreeSpaceScrubber } from "../../src/store/scrubbing/free-space-scrub.ts";
 import { openSqliteStore } from "../../src/store/open-store.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";
 

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { KEPT_CONNECTION_IDLE_MS, WORK_RELEASE_MS } from "../../src/base/limits.ts";
 import { SharedWorkers } from "../../src/engine/shared-workers.ts";
-import { descriptorOf } from "../../src/store/open-files.ts";
+import { descriptorOf } from "../../src/store/startup/open-files.ts";
 import { startPeer, temporaryFolder } from "../peers.ts";
 import { releaseThreads } from "../warm-threads.ts";
 

@@ -14,7 +14,7 @@ import { Slots } from "../../src/base/concurrency/shared-slots.ts";
 import { SharedWorkers } from "../../src/engine/shared-workers.ts";
 import { Watchdog } from "../../src/engine/watchdog.ts";
 import { WorkerPool } from "../../src/engine/worker-pool.ts";
-import { sharePageCache } from "../../src/store/shared-page-cache.ts";
+import { sharePageCache } from "../../src/store/connections/shared-page-cache.ts";
 import { doJob } from "../../src/threads/do-job.ts";
 import { archived, write } from "../archive/archived.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";

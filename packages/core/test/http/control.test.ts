@@ -11,7 +11,7 @@ import { CONTROL_ANSWER_MS } from "../../src/http/control-connect.ts";
 import { findSocketLocations } from "../../src/http/control-path.ts";
 import { reportStatus } from "../../src/http/status-report.ts";
 import { CONTROL_CONNECTIONS_MAX, SOCKET_PATH_BYTES_MAX } from "../../src/base/limits.ts";
-import { lockFolders } from "../../src/store/lock.ts";
+import { lockFolders } from "../../src/store/startup/lock.ts";
 import { askPeer } from "../ask.ts";
 import { settle, startPeer, temporaryFolder, until } from "../peers.ts";
 

@@ -2,8 +2,8 @@
 import fs from "node:fs";
 import { expect, test } from "vitest";
 import { readAttributions } from "../../src/features/authors/authorship.ts";
-import { recordNeighbour } from "../../src/store/damage-mark.ts";
-import { withSnapshot } from "../../src/store/snapshots.ts";
+import { recordNeighbour } from "../../src/store/damage/damage-mark.ts";
+import { withSnapshot } from "../../src/store/connections/snapshots.ts";
 import { startPeer, temporaryFolder } from "../peers.ts";
 import { fileOf, overwrite, PAGE_BYTES, pageIn, pagesOf } from "./sites.ts";
 

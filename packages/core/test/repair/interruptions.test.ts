@@ -5,8 +5,8 @@ import Database from "better-sqlite3";
 import { afterEach, expect, test, vi } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { repairFolder } from "../../src/repair/repair-folder.ts";
-import { FREE_BYTES_MIN } from "../../src/store/boot-check.ts";
-import { recordNeighbour, requestRepair } from "../../src/store/damage-mark.ts";
+import { FREE_BYTES_MIN } from "../../src/store/startup/boot-check.ts";
+import { recordNeighbour, requestRepair } from "../../src/store/damage/damage-mark.ts";
 import { startPeer, temporaryFolder } from "../peers.ts";
 import { copyFolder, fileOf, overwrite, pagesOf, textOf } from "./sites.ts";
 

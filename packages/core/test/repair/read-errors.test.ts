@@ -3,7 +3,7 @@ import fs from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
 import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
-import { mayRepairItself, readRepairRequest, requestRepair } from "../../src/store/damage-mark.ts";
+import { mayRepairItself, readRepairRequest, requestRepair } from "../../src/store/damage/damage-mark.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { burst, failQueries, oneIn, repairWithFailingReads } from "./failing-reads.ts";
 import { pageWith, problemOf, SALES, stoppedShop } from "./shop.ts";

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { runRepair } from "../../src/repair/open-repaired.ts";
 import { Listener } from "../../src/server/listener.ts";
-import { recordNeighbour } from "../../src/store/damage-mark.ts";
+import { recordNeighbour } from "../../src/store/damage/damage-mark.ts";
 import { startPeer, temporaryFolder } from "../peers.ts";
 import { ask } from "../spaces/hosts.ts";
 

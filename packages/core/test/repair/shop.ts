@@ -1,6 +1,6 @@
 /** A stopped peer whose records no other peer has. */
 import fs from "node:fs";
-import { recordNeighbour } from "../../src/store/damage-mark.ts";
+import { recordNeighbour } from "../../src/store/damage/damage-mark.ts";
 import { startPeer, temporaryFolder } from "../peers.ts";
 import { fileOf, pageIn, pagesOf } from "./sites.ts";
 

@@ -1,6 +1,6 @@
 import Database from "better-sqlite3";
 import { expect, onTestFinished, test } from "vitest";
-import { Connection } from "../../src/store/connection.ts";
+import { Connection } from "../../src/store/connections/connection.ts";
 import { migrate } from "../../src/store/migrations.ts";
 
 test("a query is not compiled again for the values of its parameters", () => {

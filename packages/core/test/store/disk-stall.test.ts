@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { DISK_STALL_MS } from "../../src/base/limits.ts";
-import { DISK_STALLED, DiskStall } from "../../src/store/disk-stall.ts";
+import { DISK_STALLED, DiskStall } from "../../src/store/durability/disk-stall.ts";
 import { QUICK_DISK_STALL } from "../delays.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";
 import { anyUser, ask, hocuspocus, isLinked, put, refusalOf, textOf } from "../spaces/hosts.ts";

@@ -5,7 +5,7 @@ import Database from "better-sqlite3";
 import { expect, test } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { checkFile } from "../../src/repair/file-check.ts";
-import { readRepairRequest, recordNeighbour } from "../../src/store/damage-mark.ts";
+import { readRepairRequest, recordNeighbour } from "../../src/store/damage/damage-mark.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { withDelays } from "../delays.ts";
 

@@ -2,7 +2,7 @@
 import fs from "node:fs";
 import { join } from "node:path";
 import { DATABASE_FILE } from "../../src/store/database-file.ts";
-import { SyncedFile } from "../../src/store/sync-file.ts";
+import { SyncedFile } from "../../src/store/durability/sync-file.ts";
 
 export interface HungDisk {
   /** The syncs in the thread pool that have not returned. */

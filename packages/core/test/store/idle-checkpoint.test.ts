@@ -2,7 +2,7 @@ import { statSync } from "node:fs";
 import { join } from "node:path";
 import { StoreFailedError, StoreFullError } from "@yarrow/replica";
 import { beforeEach, describe, expect, it, vi } from "vitest";
-import { IdleCheckpoint } from "../../src/store/idle-checkpoint.ts";
+import { IdleCheckpoint } from "../../src/store/durability/idle-checkpoint.ts";
 import { IDLE_CHECKPOINT_MS } from "../../src/base/limits.ts";
 import { startPeer, temporaryFolder } from "../peers.ts";
 

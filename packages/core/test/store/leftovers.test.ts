@@ -4,9 +4,9 @@ import { join } from "node:path";
 import Database from "better-sqlite3";
 import { expect, it } from "vitest";
 import { LONG } from "../../../../scripts/test/rounds.ts";
-import { Connection } from "../../src/store/connection.ts";
+import { Connection } from "../../src/store/connections/connection.ts";
 import { SCHEMA_1 } from "../../src/store/schema.ts";
-import { ScrubSchedule } from "../../src/store/scrub-schedule.ts";
+import { ScrubSchedule } from "../../src/store/scrubbing/scrub-schedule.ts";
 import { createRandom } from "../archive/random.ts";
 import { makeTemporaryFolder } from "./temporary-folder.ts";
 

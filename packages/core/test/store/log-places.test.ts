@@ -7,7 +7,7 @@ import { MemoryStore } from "@yarrow/replica/memory";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { append, plain, putDocument, readEverything, segment } from "../../../replica/test/store-samples.ts";
 import { readFacts } from "../../src/backup/read-database.ts";
-import { ReplicaSource } from "../../src/store/snapshots.ts";
+import { ReplicaSource } from "../../src/store/connections/snapshots.ts";
 import { openSqliteStore } from "../../src/store/open-store.ts";
 import { makeTemporaryFolder } from "./temporary-folder.ts";
 

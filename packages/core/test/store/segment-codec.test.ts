@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { LogSegment } from "@yarrow/replica";
 import { LONG } from "../../../../scripts/test/rounds.ts";
 import { plain } from "../../../replica/test/store-samples.ts";
-import { decodeSegments, encodeSegments } from "../../src/store/segment-codec.ts";
+import { decodeSegments, encodeSegments } from "../../src/store/tables/segment-codec.ts";
 
 const SEGMENTS: readonly LogSegment[] = [
   { source: "local", principal: "", update: new Uint8Array(0) },

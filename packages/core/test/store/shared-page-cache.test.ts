@@ -1,7 +1,7 @@
 /** The division of SQLite's page cache among connections. */
 import Database from "better-sqlite3";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { sharePageCache } from "../../src/store/shared-page-cache.ts";
+import { sharePageCache } from "../../src/store/connections/shared-page-cache.ts";
 
 it("reads the memory limit equally often for each connection, however many there are", () => {
   const reads = vi.spyOn(process, "constrainedMemory");

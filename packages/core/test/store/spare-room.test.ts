@@ -2,9 +2,9 @@ import fs from "node:fs";
 import path from "node:path";
 import { StoreFullError } from "@yarrow/replica";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { FREE_BYTES_MIN } from "../../src/store/boot-check.ts";
+import { FREE_BYTES_MIN } from "../../src/store/startup/boot-check.ts";
 import { openSqliteStore, recordBoot } from "../../src/store/open-store.ts";
-import { OPENING_BYTES, openWithReservedSpace, SPARE_ROOM_BYTES } from "../../src/store/reserved-space.ts";
+import { OPENING_BYTES, openWithReservedSpace, SPARE_ROOM_BYTES } from "../../src/store/disk-space/reserved-space.ts";
 import { makeTemporaryFolder } from "./temporary-folder.ts";
 
 afterEach(() => vi.restoreAllMocks());

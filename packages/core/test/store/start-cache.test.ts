@@ -9,10 +9,10 @@ import { clusterIdOf, documentKey } from "../../../replica/src/document/names/ke
 import { SetTree } from "../../../replica/src/set-tree/set-tree.ts";
 import { digestOf } from "../../../replica/src/verification/record-check.ts";
 import { COMPANION_PREFIX } from "../../src/companions/names.ts";
-import { BucketTable } from "../../src/store/bucket-table.ts";
-import { textSeed } from "../../src/store/checksum.ts";
+import { BucketTable } from "../../src/store/tables/bucket-table.ts";
+import { textSeed } from "../../src/store/damage/checksum.ts";
 import { openSqliteStore } from "../../src/store/open-store.ts";
-import { describeClosedFile } from "../../src/store/start-cache.ts";
+import { describeClosedFile } from "../../src/store/startup/start-cache.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 
 const KEY = createFingerprintKey(clusterIdOf("test"));

@@ -1,6 +1,6 @@
 import Database from "better-sqlite3";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { schemaCheckOf } from "../../src/store/statements.ts";
+import { schemaCheckOf } from "../../src/store/connections/statements.ts";
 
 const SQL = "SELECT price FROM items";
 

@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 import { expect, test } from "vitest";
 import { temporaryFolder } from "../peers.ts";
 
-const POOL = new URL("../../src/store/sync-pool.ts", import.meta.url).href;
+const POOL = new URL("../../src/store/durability/sync-pool.ts", import.meta.url).href;
 const START_POOL = 'process.getBuiltinModule("node:fs").access(".", () => {});';
 const setSize = (size) => `process.env.UV_THREADPOOL_SIZE = "${size}";`;
 

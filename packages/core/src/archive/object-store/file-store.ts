@@ -17,7 +17,7 @@ import { YarrowError } from "@yarrow/protocol";
 import { removeAsync, renameAsync } from "../../base/files/held-files.ts";
 import { unlessAborted } from "../../base/concurrency/unless-aborted.ts";
 import { syncFolderAsync } from "../../base/files/private-file.ts";
-import { sideSync } from "../../store/sync-pool.ts";
+import { sideSync } from "../../store/durability/sync-pool.ts";
 import { assertKey, folderOf, isListed, isWord } from "./keys.ts";
 import type { ObjectStore } from "./object-store.ts";
 

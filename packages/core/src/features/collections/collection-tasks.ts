@@ -5,7 +5,7 @@ import { encodeDifference, loadDoc, withoutContainers } from "@yarrow/replica";
 import type { Store } from "@yarrow/replica";
 import * as Y from "yjs";
 import { loadAlive, readAlive } from "../../documents/reader.ts";
-import { snapshotTask } from "../../store/snapshots.ts";
+import { snapshotTask } from "../../store/connections/snapshots.ts";
 
 export const TASKS = {
   examineBase: snapshotTask(examineBase),

@@ -8,8 +8,8 @@
 import { DIGEST_LENGTH, REFILLS_MAX } from "@yarrow/client/wire";
 import type { PullLine, Write } from "@yarrow/client/wire";
 import { listVisible } from "@yarrow/replica";
-import { clusterTag } from "../../store/cluster-tag.ts";
-import type { Refill } from "../../store/refill-mark.ts";
+import { clusterTag } from "../../store/metadata/cluster-tag.ts";
+import type { Refill } from "../../store/metadata/refill-mark.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 
 /** What a comparison tells the device. */

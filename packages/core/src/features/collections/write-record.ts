@@ -26,7 +26,7 @@ import type { RunTask } from "../../engine/tasks.ts";
 import { LineageReader } from "../lineage/destinations.ts";
 import { narrow, sharesHistory } from "../lineage/identity.ts";
 import { matchCopy } from "../lineage/match-copy.ts";
-import { clusterTag } from "../../store/cluster-tag.ts";
+import { clusterTag } from "../../store/metadata/cluster-tag.ts";
 import type { TASKS } from "./collection-tasks.ts";
 import { covers, differenceFrom, extentOf, extentOfKnown, fromBase64 } from "./known-states.ts";
 import type { Extent } from "./known-states.ts";

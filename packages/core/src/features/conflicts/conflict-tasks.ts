@@ -15,7 +15,7 @@ import { hashId } from "../../companions/stored-file.ts";
 import type { StateWrite } from "../../documents/writer.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import { uploadsEverOf } from "../files/list-files.ts";
-import { snapshotTask } from "../../store/snapshots.ts";
+import { snapshotTask } from "../../store/connections/snapshots.ts";
 import type { Choice } from "./closed-rivals.ts";
 import { mayStillArrive } from "./deleted-state-holders.ts";
 import type { Writer } from "./neighbouring-writers.ts";

@@ -17,7 +17,7 @@ import { performance } from "../../base/time/performance.ts";
 import type { Writer } from "../../documents/writer.ts";
 import type { Change, DueNames, Handler, NameQueue, Work } from "../../engine/name-queue.ts";
 import type { RunTask } from "../../engine/tasks.ts";
-import type { LogMark } from "../../store/log-mark.ts";
+import type { LogMark } from "../../store/metadata/log-mark.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import type { ConflictIndex } from "./conflict-index.ts";
 import type { TASKS } from "./conflict-tasks.ts";

@@ -11,7 +11,7 @@ import { hashId, homeKeyOf, listHomes, listUploads, uploadPathOf } from "../../c
 import type { FilesCopy } from "../../documents/copy.ts";
 import type { Change, Handler, NameQueue } from "../../engine/name-queue.ts";
 import type { RunTask } from "../../engine/tasks.ts";
-import type { LogMark } from "../../store/log-mark.ts";
+import type { LogMark } from "../../store/metadata/log-mark.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import type { TASKS } from "./conflict-tasks.ts";
 

@@ -43,7 +43,7 @@ import type {
   RenderedContent,
   VersionState,
 } from "./content-work.ts";
-import { snapshotTask, withSnapshot } from "../../store/snapshots.ts";
+import { snapshotTask, withSnapshot } from "../../store/connections/snapshots.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import { SMALL_DOCUMENT_BYTES_MAX, SMALL_VALUES_MAX } from "./limits.ts";
 import { keepPatched, takePatched } from "./patched-docs.ts";

@@ -8,7 +8,7 @@ import type { WriteOptions } from "../../api/documents.ts";
 import type { AddFileOptions, FileInfo, FileOptions } from "../../api/files.ts";
 import type { LogLine } from "../../base/monitoring/log.ts";
 import { NameLocks } from "../../base/concurrency/name-locks.ts";
-import { clusterTag } from "../../store/cluster-tag.ts";
+import { clusterTag } from "../../store/metadata/cluster-tag.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import {
   PIECE_BYTES,

@@ -7,7 +7,7 @@
  * 2. One request at a time works on an upload. A later one interrupts the reception of an earlier one, whose connection
  *    may be dead, but waits for a commit.
  * 3. Only the user who created an upload can see or affect it.
- * 4. An unfinished upload leaves disk space for edits, and is removed if they need more (`store/disk-space.ts`).
+ * 4. An unfinished upload leaves disk space for edits, and is removed if they need more (`store/disk-space/disk-space.ts`).
  */
 import { randomBytes } from "node:crypto";
 import type { FileHandle } from "node:fs/promises";
@@ -15,10 +15,10 @@ import { nextTurn } from "../../base/time/background.ts";
 import type { LogLine } from "../../base/monitoring/log.ts";
 import { NameLocks } from "../../base/concurrency/name-locks.ts";
 import { hashId } from "../../companions/stored-file.ts";
-import { checkUploadFits, checkUploadMayGrow } from "../../store/disk-space.ts";
-import { expendables } from "../../store/expendable-files.ts";
-import type { Expendable } from "../../store/expendable-files.ts";
-import { sideSync } from "../../store/sync-pool.ts";
+import { checkUploadFits, checkUploadMayGrow } from "../../store/disk-space/disk-space.ts";
+import { expendables } from "../../store/disk-space/expendable-files.ts";
+import type { Expendable } from "../../store/disk-space/expendable-files.ts";
+import { sideSync } from "../../store/durability/sync-pool.ts";
 import { rethrowDiskError } from "./errors.ts";
 import {
   RESUMABLE_FINISHED_MAX,

@@ -11,9 +11,9 @@ import { isUint8Array } from "node:util/types";
 import { YarrowError } from "@yarrow/protocol";
 import { unlessAborted } from "../../base/concurrency/unless-aborted.ts";
 import { PIECE_BYTES } from "../../companions/stored-file.ts";
-import { checkUploadFits, checkUploadMayGrow } from "../../store/disk-space.ts";
-import { expendables } from "../../store/expendable-files.ts";
-import type { Expendable } from "../../store/expendable-files.ts";
+import { checkUploadFits, checkUploadMayGrow } from "../../store/disk-space/disk-space.ts";
+import { expendables } from "../../store/disk-space/expendable-files.ts";
+import type { Expendable } from "../../store/disk-space/expendable-files.ts";
 import { fileTooLarge, rethrowDiskError } from "./errors.ts";
 import { FILE_BYTES_MAX, FILE_MEMORY_BYTES } from "./limits.ts";
 

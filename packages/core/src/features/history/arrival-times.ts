@@ -16,7 +16,7 @@
 import { YarrowError } from "@yarrow/protocol";
 import type { Clock } from "../../base/time/clock.ts";
 import { formatInstant } from "./history-gone.ts";
-import type { ClockGap } from "../../store/clock-gap-row.ts";
+import type { ClockGap } from "../../store/metadata/clock-gap-row.ts";
 
 export interface ArrivalTime {
   /** Includes everything that arrived up to this time. */

@@ -13,7 +13,7 @@ import type { Aspects, Wanted } from "../../engine/aspects.ts";
 import { requestQuarantine } from "../../documents/reader.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import type { ArrivalTime } from "./arrival-times.ts";
-import { snapshotTask } from "../../store/snapshots.ts";
+import { snapshotTask } from "../../store/connections/snapshots.ts";
 
 export type HistoryRequest =
   | (ArrivalTime & {

@@ -16,7 +16,7 @@ import { homeKeyOf } from "../../companions/stored-file.ts";
 import type { Writer } from "../../documents/writer.ts";
 import type { Change, DueNames, Handler, NameQueue, Work } from "../../engine/name-queue.ts";
 import type { RunTask, TaskRunner } from "../../engine/tasks.ts";
-import type { LogMark } from "../../store/log-mark.ts";
+import type { LogMark } from "../../store/metadata/log-mark.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import { hasMoved } from "./plan-late-files.ts";
 import { isSmallPlan } from "./plan-size.ts";

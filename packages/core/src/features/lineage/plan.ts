@@ -6,7 +6,7 @@
  * 2. A write that depends on another is planned only once that one is stored. The peer can therefore stop at any point.
  */
 import type { Store } from "@yarrow/replica";
-import { snapshotTask } from "../../store/snapshots.ts";
+import { snapshotTask } from "../../store/connections/snapshots.ts";
 import { LineageReader } from "./destinations.ts";
 import { readHeldVersions } from "./held-versions.ts";
 import { planAuthors } from "./plan-authors.ts";

@@ -4,9 +4,14 @@ import path from "node:path";
 import Database from "better-sqlite3";
 import type { ArrivalSequence, DocumentId, DocumentRow, ReadableContent } from "@yarrow/replica";
 import { removeSync } from "../../base/files/held-files.ts";
-import { FreeSpaceScrubber } from "../../store/free-space-scrub.ts";
-import { sharePageCache } from "../../store/shared-page-cache.ts";
-import { convertToIncremental, countFreePages, createIncremental, isIncremental } from "../../store/vacuum.ts";
+import { FreeSpaceScrubber } from "../../store/scrubbing/free-space-scrub.ts";
+import { sharePageCache } from "../../store/connections/shared-page-cache.ts";
+import {
+  convertToIncremental,
+  countFreePages,
+  createIncremental,
+  isIncremental,
+} from "../../store/disk-space/vacuum.ts";
 import { createDataFile } from "../../base/files/private-file.ts";
 import { FieldValues, indexedPaths, replaceIndexes } from "./field-index.ts";
 import { PROJECTION_FILE, PROJECTION_SCHEMA, PROJECTION_VERSION } from "./projection-schema.ts";

@@ -32,7 +32,7 @@ import {
   SMALL_DOCUMENT_BYTES_MAX,
   SWEEP_DOCUMENTS_MAX,
 } from "./query-limits.ts";
-import type { ReplicaSource } from "../../store/snapshots.ts";
+import type { ReplicaSource } from "../../store/connections/snapshots.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import { StaleDocuments } from "./stale-documents.ts";
 import type { StaleKind } from "./stale-documents.ts";

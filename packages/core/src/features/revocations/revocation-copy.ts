@@ -10,7 +10,7 @@ import type { Revocation } from "../../auth/revocation-list.ts";
 import { messageOf } from "../../base/errors/error-message.ts";
 import type { LogLine } from "../../base/monitoring/log.ts";
 import { giveToOwner, syncFolderAsync } from "../../base/files/private-file.ts";
-import { sideSync } from "../../store/sync-pool.ts";
+import { sideSync } from "../../store/durability/sync-pool.ts";
 
 /** A record, and the name of its document after the reserved prefix. That name begins with the day. */
 export type Copied = readonly [document: string, record: Revocation];

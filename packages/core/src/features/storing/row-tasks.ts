@@ -8,7 +8,7 @@ import { contradicts, describeContent, overrule } from "@yarrow/replica/content"
 import { fenceOf } from "../../companions/records.ts";
 import { readAlive, readExisting } from "../../documents/reader.ts";
 import type { LivingDocument } from "../../documents/reader.ts";
-import { snapshotTask } from "../../store/snapshots.ts";
+import { snapshotTask } from "../../store/connections/snapshots.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import { captureState, capture as captureVersion } from "../versions/version-tasks.ts";
 import type { CapturedVersion } from "../versions/version-tasks.ts";

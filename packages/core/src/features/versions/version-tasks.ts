@@ -18,7 +18,7 @@ import { fenceOf } from "../../companions/records.ts";
 import { describeVersion, encodeValue, readDescription, readKnownVersion } from "../../companions/stored-version.ts";
 import { readVersion, versionSizes } from "../../companions/stored-version.ts";
 import type { Description, StoredVersion } from "../../companions/stored-version.ts";
-import { snapshotTask } from "../../store/snapshots.ts";
+import { snapshotTask } from "../../store/connections/snapshots.ts";
 
 /** A state that is about to become a version. `edit` creates the companion that holds it. */
 export type CapturedVersion = Omit<Description, "label" | "by" | "atMs"> & { readonly edit: Uint8Array };

@@ -29,7 +29,7 @@ import { nextTurn, sleep } from "../../base/time/background.ts";
 import { messageOf } from "../../base/errors/error-message.ts";
 import { ADMIN_WAIT_MAX_MS } from "../../base/limits.ts";
 import { performance } from "../../base/time/performance.ts";
-import { clusterTag } from "../../store/cluster-tag.ts";
+import { clusterTag } from "../../store/metadata/cluster-tag.ts";
 import { joinWrites } from "../../features/collections/join-writes.ts";
 import { contentLength, digestOf, listRows, readRecords } from "../../features/collections/read-records.ts";
 import type { Shortening } from "../../features/collections/read-records.ts";

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import * as Y from "yjs";
 import { LONG } from "../../../../../scripts/test/rounds.ts";
 import { readAttributions, resolveAttributions } from "../../../src/features/authors/authorship.ts";
-import { withSnapshot } from "../../../src/store/snapshots.ts";
+import { withSnapshot } from "../../../src/store/connections/snapshots.ts";
 import { connectControl } from "../../../src/http/control-client.ts";
 import { settle, startLine, startPeer, temporaryFolder, until } from "../../peers.ts";
 import { append, byName, call, cut, edit, tab, textOf } from "../versions/helpers.ts";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import * as Y from "yjs";
 import { readAttributions } from "../../../src/features/authors/authorship.ts";
-import { withSnapshot } from "../../../src/store/snapshots.ts";
+import { withSnapshot } from "../../../src/store/connections/snapshots.ts";
 import { settle, startLine, startPeer, temporaryFolder } from "../../peers.ts";
 import { byName, call, cut, edit, filesWith } from "../versions/helpers.ts";
 

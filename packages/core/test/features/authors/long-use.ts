@@ -2,7 +2,7 @@
 import { onTestFinished, vi } from "vitest";
 import { MINUTE_MS } from "../../../src/features/authors/attributions.ts";
 import { readAttributions } from "../../../src/features/authors/authorship.ts";
-import { withSnapshot } from "../../../src/store/snapshots.ts";
+import { withSnapshot } from "../../../src/store/connections/snapshots.ts";
 
 /** Long names fill a ledger in few minutes. */
 export const [ANN, BOB] = ["ann", "bob"].map((name) => name.padEnd(240, "."));

@@ -3,7 +3,7 @@ import * as Y from "yjs";
 import { LONG } from "../../../../../scripts/test/rounds.ts";
 import { LEDGER_ROOT, formatAttributions } from "../../../src/features/authors/attributions.ts";
 import { OBSOLETE_MAX, planPruning } from "../../../src/features/authors/plan-pruning.ts";
-import { withSnapshot } from "../../../src/store/snapshots.ts";
+import { withSnapshot } from "../../../src/store/connections/snapshots.ts";
 import { settle, startPeer, temporaryFolder, until } from "../../peers.ts";
 import { append, edit } from "../versions/helpers.ts";
 import { ANN, BOB, editEachMinute, movableDate, recordsOf } from "./long-use.ts";

@@ -10,7 +10,7 @@ import { CopiesMissingError } from "../../../src/documents/document-handle.ts";
 import { Writer } from "../../../src/documents/writer.ts";
 import { exportStates } from "../../../src/backup/export-documents.ts";
 import { FILES_BYTES_MAX, FILES_MAX, FILE_BYTES_MAX } from "../../../src/features/files/limits.ts";
-import { withSnapshot } from "../../../src/store/snapshots.ts";
+import { withSnapshot } from "../../../src/store/connections/snapshots.ts";
 import { startPeer, until } from "../../peers.ts";
 import { append, byName, call, cut, synced } from "../versions/helpers.ts";
 import { contentOf, idsOf, read, startPair, startWithDocument, stored } from "./helpers.ts";

@@ -1,6 +1,6 @@
 import { buffer } from "node:stream/consumers";
 import { PIECE_BYTES } from "../../../src/companions/stored-file.ts";
-import { withSnapshot } from "../../../src/store/snapshots.ts";
+import { withSnapshot } from "../../../src/store/connections/snapshots.ts";
 import { startPeer, temporaryFolder } from "../../peers.ts";
 import { append, synced } from "../versions/helpers.ts";
 

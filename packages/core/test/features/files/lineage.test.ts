@@ -7,7 +7,7 @@ import { eraseArchived } from "../../../src/archive/erase-archived.ts";
 import { restoreArchive } from "../../../src/archive/offline.ts";
 import { exportStates } from "../../../src/backup/export-documents.ts";
 import { restoreBackup } from "../../../src/backup/offline.ts";
-import { withSnapshot } from "../../../src/store/snapshots.ts";
+import { withSnapshot } from "../../../src/store/connections/snapshots.ts";
 import { LineageReader } from "../../../src/features/lineage/destinations.ts";
 import { ownershipOf } from "../../../src/features/lineage/file-owners.ts";
 import { listHomes } from "../../../src/companions/stored-file.ts";

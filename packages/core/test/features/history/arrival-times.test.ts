@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { createClock } from "../../../src/base/time/clock.ts";
 import { ArrivalTimes } from "../../../src/features/history/arrival-times.ts";
-import type { ClockGap } from "../../../src/store/clock-gap-row.ts";
+import type { ClockGap } from "../../../src/store/metadata/clock-gap-row.ts";
 
 const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
 const START = 1_000 * DAY;

@@ -20,7 +20,7 @@ import {
   PASS_REINDEXED_BYTES_MAX,
   PROJECTED_BODY_LENGTH_MAX,
 } from "../../../src/features/query/query-limits.ts";
-import { ReplicaSource } from "../../../src/store/snapshots.ts";
+import { ReplicaSource } from "../../../src/store/connections/snapshots.ts";
 import { SharedReplies } from "../../../src/features/query/shared-replies.ts";
 import { TEXT_INDEXES } from "../../../src/features/query/text-indexes.ts";
 import { openCaches, shrinkCaches } from "../../caches.ts";

@@ -8,7 +8,7 @@ import { Queries } from "../../../src/features/query/queries.ts";
 import { TURN_RECORDS_MAX } from "../../../src/features/records/limits.ts";
 import { selectNames } from "../../../src/features/records/select-records.ts";
 import { ServedNames } from "../../../src/scopes/served-names.ts";
-import { ReplicaSource } from "../../../src/store/snapshots.ts";
+import { ReplicaSource } from "../../../src/store/connections/snapshots.ts";
 import { startPeer, temporaryFolder } from "../../peers.ts";
 
 const COUNT = 2.5 * TURN_RECORDS_MAX;

@@ -11,7 +11,7 @@ import { readDocuments } from "../../../src/archive/read-archive.ts";
 import { restoreBackup } from "../../../src/backup/offline.ts";
 import { VERSION_BYTES_MAX, VERSIONS_MAX } from "../../../src/base/limits.ts";
 import { readAlive } from "../../../src/documents/reader.ts";
-import { withSnapshot } from "../../../src/store/snapshots.ts";
+import { withSnapshot } from "../../../src/store/connections/snapshots.ts";
 import { openSqliteStore } from "../../../src/store/open-store.ts";
 import { archived } from "../../archive/archived.ts";
 import { settle, startLine, startPeer, temporaryFolder, until } from "../../peers.ts";

@@ -1,0 +1,87 @@
+/**
+ * A checksummed copy of the values in `meta` that no other peer can supply. Without them a repaired peer would get a new
+ * id, a follower would become a writer, the checks of origin, access and isolation would be off, and lost author
+ * records could not be written again. Only a repair uses the values.
+ *
+ * The copy also names the peer's last start. If the database has a later one, a release that keeps no copy has run since,
+ * and the copy may be outdated.
+ */
+import fs from "node:fs";
+import path from "node:path";
+import { removeSync } from "../../base/files/held-files.ts";
+import { replaceFile } from "../../base/files/private-file.ts";
+import { textSeed } from "./checksum.ts";
+import type { Connection } from "../connections/connection.ts";
+
+export const META_COPY_FILE = "meta-copy";
+/** The absence of a key has a meaning too. */
+export const COPIED_KEYS = [
+  "cluster_id",
+  "keep_deleted",
+  "origins",
+  "peer_id",
+  "phase",
+  "recording_from",
+  "role",
+  "schema_version",
+];
+
+/** The key of the last start's epoch. */
+export const BOOT_KEY = "boot";
+/** The key of the durability with which that start has written its log. It is only in the copy, since 0.7.0. */
+export const DURABILITY_KEY = "durability";
+/** Selects what the copy should contain. */
+export const SELECT_COPIED = `SELECT key, value FROM meta WHERE key IN ('${COPIED_KEYS.join("', '")}')
+  UNION ALL SELECT '${BOOT_KEY}', epoch FROM boot WHERE number = (SELECT max(number) FROM boot)`;
+
+/** Keeps the copy equal to the database. */
+export class MetaCopy {
+  readonly #connection: Connection;
+  #isOutdated = true;
+
+  constructor(connection: Connection) {
+    this.#connection = connection;
+  }
+
+  /** Call it in a transaction that changes one of the values. */
+  outdate(): void {
+    this.#isOutdated = true;
+  }
+
+  /** Call it after each commit. If the file cannot be written, the next commit tries again. */
+  update(): void {
+    if (!this.#isOutdated) return;
+    const { folder, syncs, durability } = this.#connection;
+    const query = this.#connection.query<[string, string]>(SELECT_COPIED);
+    try {
+      const json = JSON.stringify([...syncs.peek(() => query.all()), [DURABILITY_KEY, durability]]);
+      if (readSound(folder) !== json) replaceFile(path.join(folder, META_COPY_FILE), `${textSeed(json)} ${json}`);
+      this.#isOutdated = false;
+    } catch {
+      // The commit has succeeded, so nothing may be thrown. An outdated copy must not overrule the database.
+      rmQuietly(path.join(folder, META_COPY_FILE));
+    }
+  }
+}
+
+/** Undefined if the copy is missing or damaged. */
+export function readMetaCopy(folder: string): Map<string, string> | undefined {
+  const json = readSound(folder);
+  return json === undefined ? undefined : new Map(JSON.parse(json) as [string, string][]);
+}
+
+function rmQuietly(file: string): void {
+  try {
+    removeSync(file, { force: true });
+  } catch {}
+}
+
+function readSound(folder: string): string | undefined {
+  try {
+    const [, checksum, json = ""] =
+      /^(\d+) (.+)$/.exec(fs.readFileSync(path.join(folder, META_COPY_FILE), "utf8")) ?? [];
+    return textSeed(json) === Number(checksum) ? json : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,36 @@
+/** The log position up to which a background task is done. It is kept in `meta`, so it rolls back with the log. */
+import type { ArrivalSequence } from "@yarrow/replica";
+import type { Connection } from "../connections/connection.ts";
+import { COPIED_KEYS } from "../damage/meta-copy.ts";
+
+export class LogMark {
+  readonly #connection: Connection;
+  readonly #key: string;
+
+  constructor(
+    connection: Connection,
+    key:
+      | `${"authors" | "lineage" | "conflicts" | "files" | "swept"}_through`
+      | "recording_from"
+      | `removed_after ${string}`,
+  ) {
+    this.#connection = connection;
+    this.#key = key;
+  }
+
+  read(): ArrivalSequence | undefined {
+    const stored = this.#connection.query<[string]>("SELECT value FROM meta WHERE key = ?").get(this.#key)?.[0];
+    return /^[0-9]{1,15}$/.test(stored ?? "") ? Number(stored) : undefined;
+  }
+
+  /** Stores the position with the next transaction, which saves a sync. */
+  write(sequence: ArrivalSequence): void {
+    const write = this.#connection.command(
+      "INSERT INTO meta (key, value) VALUES (?, ?) ON CONFLICT DO UPDATE SET value = excluded.value",
+    );
+    this.#connection.writeWithNext(() => {
+      write.run(this.#key, String(sequence));
+      if (COPIED_KEYS.includes(this.#key)) this.#connection.metaCopy?.outdate();
+    });
+  }
+}

@@ -1,0 +1,33 @@
+/** The names of other peers, as one value in `meta`. They are only labels, and are learned again with the next link. */
+import type { PeerId } from "@yarrow/protocol";
+import type { Connection } from "../connections/connection.ts";
+
+const KEY = "peer_names";
+
+type NamedPeer = readonly [peerId: PeerId, name: string];
+
+export class PeerNamesRow {
+  readonly #connection: Connection;
+
+  constructor(connection: Connection) {
+    this.#connection = connection;
+  }
+
+  /** Empty if the value is damaged. */
+  read(): NamedPeer[] {
+    const stored = this.#connection.query<[string]>(`SELECT value FROM meta WHERE key = '${KEY}'`).get()?.[0];
+    try {
+      return Object.entries(JSON.parse(stored ?? "{}") as Record<PeerId, string>) as [PeerId, string][];
+    } catch {
+      return [];
+    }
+  }
+
+  /** Stores the names with the engine's next step. A failure loses only labels, and the engine reports its cause. */
+  write(names: readonly NamedPeer[]): void {
+    const connection = this.#connection;
+    const sql = `INSERT INTO meta (key, value) VALUES ('${KEY}', ?) ON CONFLICT DO UPDATE SET value = excluded.value`;
+    const value = JSON.stringify(Object.fromEntries(names));
+    connection.syncs.write(() => connection.transaction(() => connection.command(sql).run(value))).catch(() => {});
+  }
+}
