@@ -15,7 +15,7 @@ export const TOPICS: readonly Topic[] = [
     "options",
     "Creating a peer",
     "EMBEDDING",
-    /^core\/(create-peer|api\/(options|load)|base\/monitoring\/log)|^replica\/config/,
+    /^core\/(peer\/create-peer|api\/(options|load)|base\/monitoring\/log)|^replica\/config/,
   ),
   topic("peer", "Peer", "EMBEDDING", /^core\/(api\/(peer|sessions|settled)|settling|http)/),
   topic(

@@ -47,7 +47,7 @@ const DOCUMENT_SOURCES = "packages/replica/src/document/";
 
 /**
  * The folders of `packages/core/src`, from the bottom up. A folder may import only those before it, type imports
- * included. Files directly in `src` wire the folders together and share the top layer with `threads`. The reader is a
+ * included. Files directly in `src` are the entry points and share the top layer with `peer`. The reader is a
  * layer of its own, because companions are read as documents are.
  */
 const CORE_FOLDERS = [
@@ -57,7 +57,7 @@ const CORE_FOLDERS = [
   ..."revocations authors history versions usage lineage files conflicts moves collections content loading query records consumers storing"
     .split(" ")
     .map((feature) => `features/${feature}`),
-  ..."backup database-transfer repair archive http metrics server spaces settling threads".split(" "),
+  ..."backup database-transfer repair archive http metrics server spaces settling threads peer".split(" "),
 ];
 
 /** The same for each package whose folders are layers. */
@@ -75,7 +75,7 @@ const FOLDERS: Readonly<Record<string, readonly string[]>> = {
 const BELOW_WRITER = [
   { use: /\bSingleEdit\b/, by: ["documents/writer.ts", "documents/single-edit.ts"] },
   { use: /\bOwnWritesTable\b/, by: ["documents/writer.ts", "documents/own-clients.ts"] },
-  { use: /\bnew LiveDocument\b/, by: ["peer-methods.ts", "documents/writer.ts"] },
+  { use: /\bnew LiveDocument\b/, by: ["peer/peer-methods.ts", "documents/writer.ts"] },
   { use: /\btype: "(?:import|delete)"/, by: ["documents/writer.ts"] },
   { use: /\btype: "(?:attach|edit)"/, by: ["documents/single-edit.ts", "documents/document-handle.ts"] },
 ];

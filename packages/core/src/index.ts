@@ -35,7 +35,7 @@ export type { IssuerOptions } from "./auth/issuers.ts";
 export type { TokenOptions } from "./auth/token-authorize.ts";
 export { authorizeByToken } from "./auth/token-authorize.ts";
 export { authorizeByUrl } from "./auth/url-authorize.ts";
-export { createPeer } from "./create-peer.ts";
+export { createPeer } from "./peer/create-peer.ts";
 export type * from "./api/settled.ts";
 export { settled } from "./settling/settled.ts";
 export { parseInvitation, SIGN_IN_UNTOLD } from "./members/invitation.ts";

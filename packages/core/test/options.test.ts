@@ -2,7 +2,7 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { isLoopback } from "../src/base/network/host-port.ts";
 import { hashClusterName } from "../src/base/text/cluster-name.ts";
-import { checkOptions } from "../src/options.ts";
+import { checkOptions } from "../src/peer/options.ts";
 
 describe("checkOptions", () => {
   it.each<[string, object]>([

@@ -8,9 +8,9 @@ import { createCredentials } from "../src/members/credentials.ts";
 import { Listener } from "../src/server/listener.ts";
 import { createClock } from "../src/base/time/clock.ts";
 import { Scheduler } from "../src/base/time/scheduler.ts";
-import { checkOptions } from "../src/options.ts";
+import { checkOptions } from "../src/peer/options.ts";
 import { ArrivalTimes } from "../src/features/history/arrival-times.ts";
-import { RunningPeer } from "../src/peer.ts";
+import { RunningPeer } from "../src/peer/peer.ts";
 import { openSqliteStore, recordBoot } from "../src/store/open-store.ts";
 import type { SqliteStore } from "../src/store/sqlite-store.ts";
 

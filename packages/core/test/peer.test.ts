@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { RELAY_DEFAULTS } from "@yarrow/relay";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { LONG } from "../../../scripts/test/rounds.ts";
-import { createPeer } from "../src/create-peer.ts";
+import { createPeer } from "../src/peer/create-peer.ts";
 import type { Peer } from "../src/api/peer.ts";
 import type { Change, DocumentHandle } from "../src/api/documents.ts";
 import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "./peers.ts";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
 import * as Y from "yjs";
-import { createPeer } from "../src/create-peer.ts";
+import { createPeer } from "../src/peer/create-peer.ts";
 import type { Peer } from "../src/api/peer.ts";
 import type { PeerOptions } from "../src/api/options.ts";
 import { settled } from "../src/settling/settled.ts";

@@ -8,7 +8,7 @@ import { encodeManifest } from "../../src/backup/manifest.ts";
 import type { BackupManifest } from "../../src/api/backup.ts";
 import { BACKUP_EVERY_MS_MIN, BACKUPS_KEPT_MAX, ScheduledBackups } from "../../src/backup/schedule.ts";
 import { readOrder } from "../../src/backup/verify-backup.ts";
-import { checkOptions } from "../../src/options.ts";
+import { checkOptions } from "../../src/peer/options.ts";
 import { Problems } from "../../src/base/monitoring/problems.ts";
 import type { LogLine } from "../../src/base/monitoring/log.ts";
 import { makeTemporaryFolder } from "../store/temporary-folder.ts";

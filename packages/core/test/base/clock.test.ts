@@ -5,7 +5,7 @@ import path from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { documentKey } from "@yarrow/replica";
 import { createClock } from "../../src/base/time/clock.ts";
-import { createPeer } from "../../src/create-peer.ts";
+import { createPeer } from "../../src/peer/create-peer.ts";
 import type { Peer } from "../../src/api/peer.ts";
 import type { LogLine } from "../../src/base/monitoring/log.ts";
 import { openSqliteStore } from "../../src/store/open-store.ts";

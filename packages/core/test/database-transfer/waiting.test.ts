@@ -5,7 +5,7 @@ import { findGiver } from "../../src/database-transfer/find-giver.ts";
 import { TRANSFER_REQUESTS_MAX } from "../../src/database-transfer/limits.ts";
 import { TRANSFER_VERSION } from "../../src/database-transfer/messages.ts";
 import { createCredentials } from "../../src/members/credentials.ts";
-import { checkOptions } from "../../src/options.ts";
+import { checkOptions } from "../../src/peer/options.ts";
 import { SCHEMA_NEWEST } from "../../src/store/migrations.ts";
 import { withDelays } from "../delays.ts";
 import { BRIEF, namesAt, put } from "../deploys/instances.ts";

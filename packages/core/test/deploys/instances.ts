@@ -1,7 +1,7 @@
 /** Instances of a service for the tests of deploys. */
 import { onTestFinished } from "vitest";
 import * as Y from "yjs";
-import { createPeer } from "../../src/create-peer.ts";
+import { createPeer } from "../../src/peer/create-peer.ts";
 import { temporaryFolder } from "../peers.ts";
 
 /** Nothing listens there. */

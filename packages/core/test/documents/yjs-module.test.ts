@@ -9,7 +9,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import * as Own from "yjs";
 import * as Oldest from "yjs-13.6.0";
 import { LONG } from "../../../../scripts/test/rounds.ts";
-import { createPeer } from "../../src/create-peer.ts";
+import { createPeer } from "../../src/peer/create-peer.ts";
 import type { Peer, YjsModule } from "../../src/index.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 

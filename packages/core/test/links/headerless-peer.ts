@@ -4,7 +4,7 @@
  */
 import { once } from "node:events";
 import { connect, createServer } from "node:net";
-import { createPeer } from "../../src/create-peer.ts";
+import { createPeer } from "../../src/peer/create-peer.ts";
 import { LocalProofs } from "../../src/members/local-proof.ts";
 
 const [data, target, mode] = process.argv.slice(2);

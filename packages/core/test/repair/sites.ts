@@ -6,7 +6,7 @@ import Database from "better-sqlite3";
 import * as Y from "yjs";
 import type { PeerOptions } from "../../src/api/options.ts";
 import type { Peer } from "../../src/api/peer.ts";
-import { createPeer } from "../../src/create-peer.ts";
+import { createPeer } from "../../src/peer/create-peer.ts";
 import { temporaryFolder } from "../peers.ts";
 
 export const PAGE_BYTES = 4_096;

@@ -8,7 +8,7 @@ import { createInterface } from "node:readline";
 import Database from "better-sqlite3";
 import { beforeAll, describe, expect, it } from "vitest";
 import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
-import { createPeer } from "../../src/create-peer.ts";
+import { createPeer } from "../../src/peer/create-peer.ts";
 import type { Peer } from "../../src/api/peer.ts";
 import { HonestClients } from "../honest-clients.ts";
 import { startOnStore } from "../peer-on-store.ts";

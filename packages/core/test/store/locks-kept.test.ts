@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, it, test } from "vitest";
 import { verifyBackup as verifyInThread } from "../../src/backup/offline.ts";
 import { restoreBackup } from "../../src/backup/restore-backup.ts";
 import { verifyBackup } from "../../src/backup/verify-backup.ts";
-import { createPeer } from "../../src/create-peer.ts";
+import { createPeer } from "../../src/peer/create-peer.ts";
 import { countDocuments, exportDocuments } from "../../src/backup/export-documents.ts";
 import { openSqliteStore } from "../../src/store/open-store.ts";
 import type { SqliteStore } from "../../src/store/sqlite-store.ts";

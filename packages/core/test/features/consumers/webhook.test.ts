@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { LONG } from "../../../../../scripts/test/rounds.ts";
-import { createPeer } from "../../../src/create-peer.ts";
+import { createPeer } from "../../../src/peer/create-peer.ts";
 import { makeAuthority } from "../../certificates.ts";
 import { settle, startPeer, temporaryFolder, until } from "../../peers.ts";
 import { SECRET, startReceiver, statusOf, write, writeMany } from "./receiver.ts";

@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import * as Y from "yjs";
 import { LONG } from "../../../../../scripts/test/rounds.ts";
 import { readCacheUsage } from "../../../src/base/caches/cache-accounts.ts";
-import { createPeer } from "../../../src/create-peer.ts";
+import { createPeer } from "../../../src/peer/create-peer.ts";
 import { CommitMarks } from "../../../src/features/query/commit-marks.ts";
 import { IndexBudget, sharedBudgetMemory } from "../../../src/features/query/index-budget.ts";
 import { OpenDocuments } from "../../../src/features/query/open-documents.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import Database from "better-sqlite3";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { LONG } from "../../../../../scripts/test/rounds.ts";
-import { createPeer } from "../../../src/create-peer.ts";
+import { createPeer } from "../../../src/peer/create-peer.ts";
 import type { Peer, QueryCell } from "../../../src/index.ts";
 import { settle, startPeer, temporaryFolder, until } from "../../peers.ts";
 

@@ -1,12 +1,12 @@
 /** The status of one replica and its services. */
 import type { ReplicaStatus, SitesStatus } from "@yarrow/replica";
-import { signInKeysOf } from "./auth/token-authorize.ts";
-import { VERSION } from "./base/version.ts";
-import type { LinkStatus, PeerStatus } from "./api/status.ts";
-import { formatKey } from "./members/credentials.ts";
-import { isPeerName } from "./members/peer-names.ts";
-import { adviceFor } from "./links/link-advice.ts";
-import { expendableBytes } from "./store/disk-space/expendable-files.ts";
+import { signInKeysOf } from "../auth/token-authorize.ts";
+import { VERSION } from "../base/version.ts";
+import type { LinkStatus, PeerStatus } from "../api/status.ts";
+import { formatKey } from "../members/credentials.ts";
+import { isPeerName } from "../members/peer-names.ts";
+import { adviceFor } from "../links/link-advice.ts";
+import { expendableBytes } from "../store/disk-space/expendable-files.ts";
 import type { PeerContext } from "./peer-context.ts";
 
 export function createStatusReader(running: PeerContext): () => PeerStatus {

@@ -1,9 +1,9 @@
 /** A running peer as its methods, its status and its backend see it. `peer.ts` implements it. */
-import type { Peer, PeerEvents } from "./api/peer.ts";
+import type { Peer, PeerEvents } from "../api/peer.ts";
 import type { Arrival } from "./peer-arrival.ts";
 import type { PeerParts, PeerServices } from "./peer-services.ts";
-import type { Operation } from "./scopes/operations.ts";
-import type { Frontend } from "./server/frontend.ts";
+import type { Operation } from "../scopes/operations.ts";
+import type { Frontend } from "../server/frontend.ts";
 
 /**
  * Only an ephemeral peer passes through `draining`, in which it refuses users, and `leaving`, in which it also refuses the

@@ -2,12 +2,12 @@
  * Executes the engine's effects, one at a time and in order. Everything that an effect describes is already on disk.
  */
 import type { Event, Fact } from "@yarrow/replica";
-import type { Handles } from "./documents/handles.ts";
-import type { LinkSockets } from "./links/link-sockets.ts";
-import type { Output } from "./engine/loop.ts";
-import type { Requests } from "./engine/requests.ts";
-import type { SessionSockets } from "./sessions/session-sockets.ts";
-import type { WorkerPool } from "./engine/worker-pool.ts";
+import type { Handles } from "../documents/handles.ts";
+import type { LinkSockets } from "../links/link-sockets.ts";
+import type { Output } from "../engine/loop.ts";
+import type { Requests } from "../engine/requests.ts";
+import type { SessionSockets } from "../sessions/session-sockets.ts";
+import type { WorkerPool } from "../engine/worker-pool.ts";
 
 /** Everything outside the engine that an effect can reach. */
 export interface Targets {

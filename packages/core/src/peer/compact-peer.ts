@@ -2,10 +2,10 @@
 import fs from "node:fs";
 import path from "node:path";
 import type { Compacted } from "@yarrow/replica";
-import type { CompactReport } from "./api/peer.ts";
+import type { CompactReport } from "../api/peer.ts";
 import type { PeerContext } from "./peer-context.ts";
-import { PROJECTION_FILE } from "./features/query/projection-schema.ts";
-import type { ShrinkObstacle } from "./store/disk-space/file-shrinker.ts";
+import { PROJECTION_FILE } from "../features/query/projection-schema.ts";
+import type { ShrinkObstacle } from "../store/disk-space/file-shrinker.ts";
 
 const OBSTACLES: Record<ShrinkObstacle | "no room", string> = {
   "no room": "the disk is too full to rewrite all documents. Free some space and compact again.",

@@ -4,13 +4,13 @@
  * rescue them, so no peer counts as confirmed unless a writer does.
  */
 import type { Fact, Replica } from "@yarrow/replica";
-import type { DemotionStatus } from "./api/status.ts";
-import { sleep } from "./base/time/background.ts";
-import { overallState } from "./base/monitoring/demotion-state.ts";
-import type { LogLine } from "./base/monitoring/log.ts";
-import { performance } from "./base/time/performance.ts";
-import type { NameQueue } from "./engine/name-queue.ts";
-import type { PeerNames } from "./members/peer-names.ts";
+import type { DemotionStatus } from "../api/status.ts";
+import { sleep } from "../base/time/background.ts";
+import { overallState } from "../base/monitoring/demotion-state.ts";
+import type { LogLine } from "../base/monitoring/log.ts";
+import { performance } from "../base/time/performance.ts";
+import type { NameQueue } from "../engine/name-queue.ts";
+import type { PeerNames } from "../members/peer-names.ts";
 
 type Verdict = Pick<DemotionStatus["peers"][number], "state" | "detail">;
 

@@ -3,7 +3,7 @@ import { YarrowError } from "@yarrow/protocol";
 import type { Role } from "@yarrow/protocol";
 import type { Store } from "@yarrow/replica";
 import type { CheckedOptions } from "./options.ts";
-import type { Members } from "./members/members.ts";
+import type { Members } from "../members/members.ts";
 
 /** Adds the invitation's cluster and peer address to the options. Errors: YARROW_CLUSTER_MISMATCH. */
 export function followInvitation(options: CheckedOptions): CheckedOptions {

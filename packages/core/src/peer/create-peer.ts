@@ -1,7 +1,7 @@
 /** `createPeer`: opens a data folder and starts a peer on it. */
-import { withoutContext } from "./base/time/background.ts";
-import { setCacheBudgets } from "./base/caches/cache-accounts.ts";
-import { replicaBudgets } from "./base/memory/memory-budget.ts";
+import { withoutContext } from "../base/time/background.ts";
+import { setCacheBudgets } from "../base/caches/cache-accounts.ts";
+import { replicaBudgets } from "../base/memory/memory-budget.ts";
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -10,41 +10,41 @@ import type { ClusterId, PeerId, ProcessId } from "@yarrow/protocol";
 import { Replica } from "@yarrow/replica";
 import type { Phase, Store } from "@yarrow/replica";
 import type * as Y from "yjs";
-import { PeerArchive } from "./archive/peer-archive.ts";
-import { checkPermissions } from "./base/files/check-permissions.ts";
-import { checkThreads } from "./base/threads/check-threads.ts";
-import { clearStaging } from "./database-transfer/staging.ts";
-import { createCredentials } from "./members/credentials.ts";
-import type { PeerCredentials } from "./members/credentials.ts";
-import { copyMembers, restoreMembers } from "./members/member-copy.ts";
-import { addressesToDial, rememberInviter } from "./members/inviter.ts";
-import { adoptOwner } from "./members/owner-option.ts";
-import { createAddressResolver } from "./links/address-resolver.ts";
-import { isNotHosted } from "./links/not-hosted.ts";
-import { zlibCompression } from "./links/zlib-compression.ts";
-import { createClock } from "./base/time/clock.ts";
-import type { Clock } from "./base/time/clock.ts";
-import { SPACES_FOLDER } from "./scopes/space-name.ts";
-import type { Hosting } from "./server/hosting.ts";
-import { Listener } from "./server/listener.ts";
+import { PeerArchive } from "../archive/peer-archive.ts";
+import { checkPermissions } from "../base/files/check-permissions.ts";
+import { checkThreads } from "../base/threads/check-threads.ts";
+import { clearStaging } from "../database-transfer/staging.ts";
+import { createCredentials } from "../members/credentials.ts";
+import type { PeerCredentials } from "../members/credentials.ts";
+import { copyMembers, restoreMembers } from "../members/member-copy.ts";
+import { addressesToDial, rememberInviter } from "../members/inviter.ts";
+import { adoptOwner } from "../members/owner-option.ts";
+import { createAddressResolver } from "../links/address-resolver.ts";
+import { isNotHosted } from "../links/not-hosted.ts";
+import { zlibCompression } from "../links/zlib-compression.ts";
+import { createClock } from "../base/time/clock.ts";
+import type { Clock } from "../base/time/clock.ts";
+import { SPACES_FOLDER } from "../scopes/space-name.ts";
+import type { Hosting } from "../server/hosting.ts";
+import { Listener } from "../server/listener.ts";
 import { checkOptions } from "./options.ts";
 import type { CheckedOptions } from "./options.ts";
 import { followInvitation, joinCluster } from "./join.ts";
-import type { Peer } from "./api/peer.ts";
-import type { PeerOptions } from "./api/options.ts";
-import { ArrivalTimes } from "./features/history/arrival-times.ts";
-import { VERSION } from "./base/version.ts";
-import { settleTimerShape } from "./base/time/timer-shape.ts";
-import { Scheduler } from "./base/time/scheduler.ts";
+import type { Peer } from "../api/peer.ts";
+import type { PeerOptions } from "../api/options.ts";
+import { ArrivalTimes } from "../features/history/arrival-times.ts";
+import { VERSION } from "../base/version.ts";
+import { settleTimerShape } from "../base/time/timer-shape.ts";
+import { Scheduler } from "../base/time/scheduler.ts";
 import { RunningPeer } from "./peer.ts";
-import { openRepaired } from "./repair/open-repaired.ts";
-import { readRepairRecord } from "./repair/repair-record.ts";
-import { mayRepairItself } from "./store/damage/damage-mark.ts";
-import { DATABASE_FILE, hasOtherNames, isCutToNothing } from "./store/database-file.ts";
-import { networkDiskUnder } from "./store/startup/network-disk.ts";
-import { recordBoot } from "./store/open-store.ts";
-import type { SqliteStore } from "./store/sqlite-store.ts";
-import { createRules } from "./engine/write-rules.ts";
+import { openRepaired } from "../repair/open-repaired.ts";
+import { readRepairRecord } from "../repair/repair-record.ts";
+import { mayRepairItself } from "../store/damage/damage-mark.ts";
+import { DATABASE_FILE, hasOtherNames, isCutToNothing } from "../store/database-file.ts";
+import { networkDiskUnder } from "../store/startup/network-disk.ts";
+import { recordBoot } from "../store/open-store.ts";
+import type { SqliteStore } from "../store/sqlite-store.ts";
+import { createRules } from "../engine/write-rules.ts";
 
 interface Opened {
   readonly store: SqliteStore;
@@ -104,7 +104,7 @@ function refuseFolderOfSpaces(folder: string): void {
 async function openPeer(checked: CheckedOptions, hosting?: Hosting): Promise<Peer> {
   // Also rejects a bad archive URL now, instead of in a thread that would restart forever.
   if (checked.archive !== undefined)
-    await (await import("./archive/before-start.ts")).prepareArchive(checked.archive, checked);
+    await (await import("../archive/before-start.ts")).prepareArchive(checked.archive, checked);
   if (isCutToNothing(checked.folder)) {
     const message =
       "yarrow.db is empty, possibly after a failed copy; if it should contain documents, stop this peer and copy or restore it again";
@@ -163,7 +163,7 @@ async function openPeer(checked: CheckedOptions, hosting?: Hosting): Promise<Pee
 async function startFromCopy(options: CheckedOptions, listener: Listener, hosting: Hosting | undefined): Promise<void> {
   const { folder, trust, log } = options;
   const cluster = options.cluster ?? options.defaultCluster;
-  const { receiveDatabases } = await import("./database-transfer/receiver.ts");
+  const { receiveDatabases } = await import("../database-transfer/receiver.ts");
   await receiveDatabases(options, {
     openCredentials: () => {
       hosting?.prepareFolder(folder);

@@ -12,13 +12,13 @@
 import { YarrowError } from "@yarrow/protocol";
 import { describeNames } from "@yarrow/replica";
 import type { HandedOver } from "@yarrow/replica";
-import type { PeerArchive } from "./archive/peer-archive.ts";
-import { sleep } from "./base/time/background.ts";
-import { messageOf } from "./base/errors/error-message.ts";
-import { performance } from "./base/time/performance.ts";
-import { atMost } from "./base/concurrency/at-most.ts";
-import { notHandedOver } from "./base/errors/not-handed-over.ts";
-import { unlessAborted } from "./base/concurrency/unless-aborted.ts";
+import type { PeerArchive } from "../archive/peer-archive.ts";
+import { sleep } from "../base/time/background.ts";
+import { messageOf } from "../base/errors/error-message.ts";
+import { performance } from "../base/time/performance.ts";
+import { atMost } from "../base/concurrency/at-most.ts";
+import { notHandedOver } from "../base/errors/not-handed-over.ts";
+import { unlessAborted } from "../base/concurrency/unless-aborted.ts";
 import type { PeerContext } from "./peer-context.ts";
 
 /** The shares of the deadline after which the hand-over no longer waits for deliveries, and for sessions to close. */

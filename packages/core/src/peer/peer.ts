@@ -9,23 +9,23 @@
 import { YarrowError } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
 import type { Compacted } from "@yarrow/replica";
-import type { HandOvers } from "./backup/hand-over.ts";
-import { describeStop } from "./engine/fact-log.ts";
-import { LAST_COMPACTION_MS } from "./base/limits.ts";
-import type { Peer, PeerEvents } from "./api/peer.ts";
-import { ProcessFrontend } from "./server/frontend.ts";
-import type { Frontend } from "./server/frontend.ts";
-import { notHandedOver } from "./base/errors/not-handed-over.ts";
+import type { HandOvers } from "../backup/hand-over.ts";
+import { describeStop } from "../engine/fact-log.ts";
+import { LAST_COMPACTION_MS } from "../base/limits.ts";
+import type { Peer, PeerEvents } from "../api/peer.ts";
+import { ProcessFrontend } from "../server/frontend.ts";
+import type { Frontend } from "../server/frontend.ts";
+import { notHandedOver } from "../base/errors/not-handed-over.ts";
 import { Arrival } from "./peer-arrival.ts";
 import { Departure } from "./peer-departure.ts";
 import { createBackend } from "./peer-backend.ts";
 import { createPeerMethods } from "./peer-methods.ts";
-import { checkPeerName } from "./members/peer-names.ts";
+import { checkPeerName } from "../members/peer-names.ts";
 import { PeerServices } from "./peer-services.ts";
 import type { Lifecycle, PeerContext } from "./peer-context.ts";
 import type { PeerParts } from "./peer-services.ts";
-import type { Operation } from "./scopes/operations.ts";
-import { registerPeer } from "./settling/replicas.ts";
+import type { Operation } from "../scopes/operations.ts";
+import { registerPeer } from "../settling/replicas.ts";
 
 export class RunningPeer implements PeerContext {
   readonly parts: PeerParts;

@@ -1,7 +1,7 @@
 /** When a replica that has just started is ready: what `Peer.ready` waits for, and the warning if a program does not. */
-import type { PeerStatus } from "./api/status.ts";
-import { performance } from "./base/time/performance.ts";
-import type { Awaited } from "./base/concurrency/wait-until-ready.ts";
+import type { PeerStatus } from "../api/status.ts";
+import { performance } from "../base/time/performance.ts";
+import type { Awaited } from "../base/concurrency/wait-until-ready.ts";
 import type { PeerContext } from "./peer-context.ts";
 
 /** Addresses that a description names. */

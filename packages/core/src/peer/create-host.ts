@@ -1,11 +1,11 @@
 /** `createPeer` with `spaces`: derives each space's options from those of the process, and starts the host. */
 import { clusterIdOf } from "@yarrow/replica";
-import type { PeerOptions } from "./api/options.ts";
-import type { Peer } from "./api/peer.ts";
-import type { SpaceList, SpaceOptions } from "./api/spaces.ts";
-import { hasReplica } from "./backup/restore-target.ts";
-import { withFields } from "./base/monitoring/log.ts";
-import { createDataFolder } from "./base/files/private-file.ts";
+import type { PeerOptions } from "../api/options.ts";
+import type { Peer } from "../api/peer.ts";
+import type { SpaceList, SpaceOptions } from "../api/spaces.ts";
+import { hasReplica } from "../backup/restore-target.ts";
+import { withFields } from "../base/monitoring/log.ts";
+import { createDataFolder } from "../base/files/private-file.ts";
 import {
   SPACES_LISTED_MAX,
   SPACES_MAX,
@@ -13,20 +13,20 @@ import {
   spaceClusterName,
   spaceFolder,
   spaceNameProblem,
-} from "./scopes/space-name.ts";
-import { withSnapshot } from "./store/connections/snapshots.ts";
+} from "../scopes/space-name.ts";
+import { withSnapshot } from "../store/connections/snapshots.ts";
 import { followInvitation } from "./join.ts";
-import { createCredentials, TrustedKeys } from "./members/credentials.ts";
+import { createCredentials, TrustedKeys } from "../members/credentials.ts";
 import { checkInvitation, checkParts, checkRole, checkText, checkUrls, invalid, mustBe } from "./options.ts";
 import type { CheckedOptions } from "./options.ts";
-import type { Hosting } from "./server/hosting.ts";
-import { Listener } from "./server/listener.ts";
-import { Host } from "./spaces/host.ts";
-import type { SpacePlan } from "./spaces/space.ts";
-import type { Plans } from "./spaces/space-set.ts";
-import { refuseHalfRestored } from "./store/database-file.ts";
-import { lockFolders } from "./store/startup/lock.ts";
-import { registerHost } from "./settling/replicas.ts";
+import type { Hosting } from "../server/hosting.ts";
+import { Listener } from "../server/listener.ts";
+import { Host } from "../spaces/host.ts";
+import type { SpacePlan } from "../spaces/space.ts";
+import type { Plans } from "../spaces/space-set.ts";
+import { refuseHalfRestored } from "../store/database-file.ts";
+import { lockFolders } from "../store/startup/lock.ts";
+import { registerHost } from "../settling/replicas.ts";
 
 type OpenPeer = (options: CheckedOptions, hosting: Hosting) => Promise<Peer>;
 
@@ -53,7 +53,7 @@ export async function openHost(given: PeerOptions, options: CheckedOptions, open
     throw invalid(`the invitation is for ${options.join.address}, which names none of the listed spaces`);
   // A bad URL would otherwise fail in every space, forever.
   if (archive !== undefined)
-    await (await import("./archive/object-store/open-object-store.ts")).openObjectStore(archive.url);
+    await (await import("../archive/object-store/open-object-store.ts")).openObjectStore(archive.url);
   const rootOptions = { ...options, join: isInvitedToSpace ? undefined : options.join, problems: () => [] };
   const startRoot = hasRoot ? (hosting: Hosting) => open(followInvitation(rootOptions), hosting) : undefined;
   if (hasRoot) log({ level: "info", message: "names outside spaces stay in the data folder's own set", fields: {} });
