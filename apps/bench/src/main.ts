@@ -1,59 +1,59 @@
 /** `npm run bench -- <command>`. Exit codes: 0 success, 1 a check failed, 2 usage error or cannot run here. */
 import { basename } from "node:path";
 import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
-import { type AgainstOptions, runAgainst } from "./against/against.ts";
-import { type AgeingOptions, runAgeing } from "./ageing/ageing.ts";
-import { ARCHIVED_DOCUMENTS, type ArchiveOptions, runArchive } from "./archive.ts";
-import { type AwkwardOptions, runAwkward } from "./awkward/awkward.ts";
-import { type BackendOptions, runBackend } from "./backend/backend.ts";
-import { chaosResult, runChaos } from "./chaos.ts";
-import { type CompareOptions, runComparison, selectRows } from "./compare/compare.ts";
-import { ROWS } from "./compare/rows.ts";
-import { type ConflictsOptions, runConflicts } from "./conflicts.ts";
-import { type DepartureOptions, runDeparture } from "./departure.ts";
-import { failoverResult, runFailover } from "./failover.ts";
-import { type FeaturesOptions, SETUPS, runFeatures } from "./features/features.ts";
-import { runLag } from "./lag.ts";
-import { type FilesOptions, runFiles } from "./files.ts";
-import { type RepairOptions, runRepair } from "./repair.ts";
-import { type FindOptions, runFind } from "./find/find.ts";
-import { runFolders } from "./folders.ts";
-import { runGossip } from "./gossip.ts";
-import { LINKS_PARTS, type LinksOptions, runLinks } from "./links/links.ts";
-import { describeMachine } from "./machine.ts";
-import { type MarkdownOptions, runMarkdown } from "./markdown.ts";
-import { runMembership } from "./membership.ts";
-import { moveSpaceResult, runMoveSpace } from "./move-space/move-space.ts";
-import { runSplit, splitResult } from "./move-space/split.ts";
-import { runMoves } from "./move/moves.ts";
-import { type NewInstanceOptions, runNewInstance } from "./new-instance/new-instance.ts";
-import { runOrder } from "./order.ts";
-import { assertBuilt, endAllProcesses } from "./processes.ts";
-import { type Progress, makeProgress } from "./progress.ts";
-import type { PhoneOptions } from "./records/phone.ts";
+import { type AgainstOptions, runAgainst } from "./workloads/against/against.ts";
+import { type AgeingOptions, runAgeing } from "./workloads/ageing/ageing.ts";
+import { ARCHIVED_DOCUMENTS, type ArchiveOptions, runArchive } from "./workloads/archive.ts";
+import { type AwkwardOptions, runAwkward } from "./workloads/awkward/awkward.ts";
+import { type BackendOptions, runBackend } from "./workloads/backend/backend.ts";
+import { chaosResult, runChaos } from "./faults/chaos/chaos.ts";
+import { type CompareOptions, runComparison, selectRows } from "./workloads/compare/compare.ts";
+import { ROWS } from "./workloads/compare/rows.ts";
+import { type ConflictsOptions, runConflicts } from "./workloads/conflicts.ts";
+import { type DepartureOptions, runDeparture } from "./workloads/departure.ts";
+import { failoverResult, runFailover } from "./faults/failover.ts";
+import { type FeaturesOptions, SETUPS, runFeatures } from "./workloads/features/features.ts";
+import { runLag } from "./workloads/lag.ts";
+import { type FilesOptions, runFiles } from "./workloads/files.ts";
+import { type RepairOptions, runRepair } from "./workloads/repair.ts";
+import { type FindOptions, runFind } from "./workloads/find/find.ts";
+import { runFolders } from "./faults/folders.ts";
+import { runGossip } from "./faults/mesh/gossip.ts";
+import { LINKS_PARTS, type LinksOptions, runLinks } from "./workloads/links/links.ts";
+import { describeMachine } from "./measuring/machine.ts";
+import { type MarkdownOptions, runMarkdown } from "./workloads/markdown.ts";
+import { runMembership } from "./faults/mesh/membership.ts";
+import { moveSpaceResult, runMoveSpace } from "./faults/move-space/move-space.ts";
+import { runSplit, splitResult } from "./faults/move-space/split.ts";
+import { runMoves } from "./faults/move/moves.ts";
+import { type NewInstanceOptions, runNewInstance } from "./workloads/new-instance/new-instance.ts";
+import { runOrder } from "./faults/order.ts";
+import { assertBuilt, endAllProcesses } from "./servers/processes.ts";
+import { type Progress, makeProgress } from "./output/progress.ts";
+import type { PhoneOptions } from "./workloads/records/phone.ts";
 import { GOAL_PLAN, PLAN } from "./report/plan.ts";
 import { writeReport } from "./report/report.ts";
 import { type GoalsOptions, runGoals } from "./report/run-goals.ts";
 import { type RunOptions, runAll } from "./report/run.ts";
-import { type Result, isGood, publish } from "./results.ts";
-import { runGrowth } from "./growth.ts";
-import { runSite } from "./site.ts";
-import { type SizeOptions, runSize } from "./size/size.ts";
-import { slowDiskEnvironment } from "./slow-disk.ts";
-import { OVERHEADS, type OverheadsOptions, runOverheads } from "./spaces/overheads.ts";
-import { type ServiceOptions, runService } from "./spaces/service.ts";
-import { SPACES_ROWS, type SpacesOptions, runSpaces } from "./spaces/spaces.ts";
-import { runStart } from "./start.ts";
-import { watchStolenTime } from "./stolen-time.ts";
-import { stormResult } from "./storm/judge.ts";
-import { type RulesOptions, runRules } from "./rules.ts";
-import { runStorm } from "./storm/storm.ts";
-import { type StreamOptions, runStream } from "./stream.ts";
-import { readTrace } from "./trace-format.ts";
-import { type StrangersOptions, runStrangers } from "./strangers.ts";
-import { runTrace, traceResult } from "./trace.ts";
-import { runTill } from "./till.ts";
-import { runWhiteboard } from "./whiteboard.ts";
+import { type Result, isGood, publish } from "./output/results.ts";
+import { runGrowth } from "./workloads/growth.ts";
+import { runSite } from "./workloads/site.ts";
+import { type SizeOptions, runSize } from "./workloads/size/size.ts";
+import { slowDiskEnvironment } from "./servers/slow-disk.ts";
+import { OVERHEADS, type OverheadsOptions, runOverheads } from "./workloads/spaces/overheads.ts";
+import { type ServiceOptions, runService } from "./workloads/spaces/service.ts";
+import { SPACES_ROWS, type SpacesOptions, runSpaces } from "./workloads/spaces/spaces.ts";
+import { runStart } from "./workloads/start.ts";
+import { watchStolenTime } from "./measuring/stolen-time.ts";
+import { stormResult } from "./faults/storm/judge.ts";
+import { type RulesOptions, runRules } from "./workloads/rules.ts";
+import { runStorm } from "./faults/storm/storm.ts";
+import { type StreamOptions, runStream } from "./workloads/stream.ts";
+import { readTrace } from "./faults/trace-format.ts";
+import { type StrangersOptions, runStrangers } from "./faults/strangers.ts";
+import { runTrace, traceResult } from "./faults/trace.ts";
+import { runTill } from "./workloads/till.ts";
+import { runWhiteboard } from "./workloads/whiteboard.ts";
 
 const EXAMPLES = `
 Examples:
@@ -494,7 +494,7 @@ program
   .option("--records <n>", "records in the table", count, 10_000)
   .option("--runs <n>", "how often the two orders take turns", count, 5)
   .action(async (chosen: { records: number; runs: number }) => {
-    const { runFold } = await import("./find/folded.ts");
+    const { runFold } = await import("./workloads/find/folded.ts");
     await conclude("fold", (progress) => runFold({ ...chosen, progress }));
   });
 
@@ -504,7 +504,7 @@ program
   .option("--documents <n>", "existing documents", count, 20_000)
   .option("--latency-ms <n>", "time that the database takes for each statement", count, 2)
   .action(async (chosen: { documents: number; latencyMs: number }) => {
-    const { runFirstStore } = await import("./backend/first-store.ts");
+    const { runFirstStore } = await import("./workloads/backend/first-store.ts");
     await conclude("first-store", (progress) => runFirstStore({ ...chosen, progress }));
   });
 
@@ -515,7 +515,7 @@ program
   .option("--paragraphs <n>", "paragraphs of each page", count, 50)
   .option("--runs <n>", "how often the two take turns", count, 5)
   .action(async (chosen: { pages: number; paragraphs: number; runs: number }) => {
-    const { runStoreHook } = await import("./backend/store-hook.ts");
+    const { runStoreHook } = await import("./workloads/backend/store-hook.ts");
     await conclude("store-hook", (progress) => runStoreHook({ ...chosen, progress }));
   });
 
@@ -573,7 +573,7 @@ program
   .option("--records <n>", "records in the collection", count, 20_000)
   .action(async ({ records }: { records: number }) => {
     // Only this workload needs Playwright, which is slow to load.
-    const { runRecords } = await import("./records/records.ts");
+    const { runRecords } = await import("./workloads/records/records.ts");
     await conclude("records", (progress) => runRecords({ records, progress }));
   });
 
@@ -582,7 +582,7 @@ program
   .description("store and reopen a collection in SQLite, and in Chromium's IndexedDB")
   .option("--records <list>", "numbers of records", counts, [10_000, 50_000])
   .action(async ({ records }: { records: number[] }) => {
-    const { runStores } = await import("./records/stores.ts");
+    const { runStores } = await import("./workloads/records/stores.ts");
     await conclude("stores", (progress) => runStores({ records, progress }));
   });
 
@@ -593,7 +593,7 @@ program
   .option("--documents <n>", "saved documents at a start", positive, 1_000)
   .option("--runs <n>", "runs for each build", positive, 3)
   .action(async (other: string, options: PhoneOptions) => {
-    const { runPhone } = await import("./records/phone.ts");
+    const { runPhone } = await import("./workloads/records/phone.ts");
     await conclude("phone", (progress) => runPhone(other, options, progress));
   });
 
@@ -615,7 +615,7 @@ program
   .option("--patches <n>", "patches to count and time", count, 200)
   .option("--runs <n>", "runs of loading and reopening", count, 3)
   .action(async (options: { against?: string; records: number; patches: number; runs: number }) => {
-    const { runLists } = await import("./records/lists.ts");
+    const { runLists } = await import("./workloads/records/lists.ts");
     await conclude("lists", (progress) => runLists({ ...options, progress }));
   });
 
@@ -624,7 +624,7 @@ program
   .description("measure the requests and delays of eleven lists in Chromium behind nginx")
   .option("--seconds <n>", "how long to count the requests of idle lists", count, 60)
   .action(async ({ seconds }: { seconds: number }) => {
-    const { runPolls } = await import("./records/polls.ts");
+    const { runPolls } = await import("./workloads/records/polls.ts");
     await conclude("polls", (progress) => runPolls(seconds, progress));
   });
 

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { judge, runAgainst } from "../src/against/against.ts";
-import { BUILD } from "../src/processes.ts";
-import { silent } from "../src/progress.ts";
+import { judge, runAgainst } from "../src/workloads/against/against.ts";
+import { BUILD } from "../src/servers/processes.ts";
+import { silent } from "../src/output/progress.ts";
 
 const run = (value, times) => ({ figures: [{ what: "cores", value, ratioMax: 1.1 }], compiled: { name: "f", times } });
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { runAwkward } from "../src/awkward/awkward.ts";
-import { silent } from "../src/progress.ts";
+import { runAwkward } from "../src/workloads/awkward/awkward.ts";
+import { silent } from "../src/output/progress.ts";
 
 it("measures the chosen operations at both sizes", async () => {
   const operations = ["type", "records"];

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { runBackend } from "../src/backend/backend.ts";
-import { silent } from "../src/progress.ts";
+import { runBackend } from "../src/workloads/backend/backend.ts";
+import { silent } from "../src/output/progress.ts";
 
 it("measures every kind of work on records, and gets the right answers", { timeout: 600_000 }, async () => {
   const { tables } = await runBackend({ records: 50, large: 200, progress: silent });

@@ -1,8 +1,8 @@
 /** A short chaos run with real peers. The long one is a command: `npm run bench -- chaos`. */
 import { afterAll, expect, test } from "vitest";
 import { rounds } from "../../../scripts/test/rounds.ts";
-import { chaosResult, runChaos } from "../src/chaos.ts";
-import { endAllProcesses } from "../src/processes.ts";
+import { chaosResult, runChaos } from "../src/faults/chaos/chaos.ts";
+import { endAllProcesses } from "../src/servers/processes.ts";
 
 const KILLS = rounds(12);
 

@@ -2,14 +2,14 @@
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { sweep } from "../../../scripts/test/rounds.ts";
-import { selectContenders, selectRows } from "../src/compare/compare.ts";
-import { measureCrash } from "../src/compare/crash.ts";
-import { CONTENDERS, type Line, judge, rowOf } from "../src/compare/lines.ts";
-import { floorCluster, yarrowCluster } from "../src/compare/clusters.ts";
-import { secureCluster } from "../src/compare/secure-cluster.ts";
-import { measureDay, medianOf } from "../src/compare/working-day.ts";
-import { hocuspocus, serverOf, yarrow } from "../src/contenders.ts";
-import { PeerProcess, freePort } from "../src/processes.ts";
+import { selectContenders, selectRows } from "../src/workloads/compare/compare.ts";
+import { measureCrash } from "../src/workloads/compare/crash.ts";
+import { CONTENDERS, type Line, judge, rowOf } from "../src/workloads/compare/lines.ts";
+import { floorCluster, yarrowCluster } from "../src/workloads/compare/clusters.ts";
+import { secureCluster } from "../src/workloads/compare/secure-cluster.ts";
+import { measureDay, medianOf } from "../src/workloads/compare/working-day.ts";
+import { hocuspocus, serverOf, yarrow } from "../src/servers/contenders.ts";
+import { PeerProcess, freePort } from "../src/servers/processes.ts";
 
 const line = (ours, limit): Line => ({
   what: "cost",

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { runConflicts } from "../src/conflicts.ts";
-import { silent } from "../src/progress.ts";
+import { runConflicts } from "../src/workloads/conflicts.ts";
+import { silent } from "../src/output/progress.ts";
 
 it("causes one conflict in each record, and dismisses them all", async () => {
   const { tables } = await runConflicts({ conflicts: 20, progress: silent });

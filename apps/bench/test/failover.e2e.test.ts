@@ -1,8 +1,8 @@
 /** A short failover run with real peers. The long one is a command: `npm run bench -- failover`. */
 import { afterAll, expect, test } from "vitest";
 import { rounds } from "../../../scripts/test/rounds.ts";
-import { failoverResult, runFailover } from "../src/failover.ts";
-import { endAllProcesses } from "../src/processes.ts";
+import { failoverResult, runFailover } from "../src/faults/failover.ts";
+import { endAllProcesses } from "../src/servers/processes.ts";
 
 afterAll(endAllProcesses);
 

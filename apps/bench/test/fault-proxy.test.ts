@@ -2,8 +2,8 @@
 import { once } from "node:events";
 import { type AddressInfo, type Server, type Socket, connect, createServer } from "node:net";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { ownerOf } from "../src/storm/dialer.ts";
-import { FaultProxy } from "../src/storm/fault-proxy.ts";
+import { ownerOf } from "../src/faults/storm/dialer.ts";
+import { FaultProxy } from "../src/faults/storm/fault-proxy.ts";
 import { waitUntil } from "../src/waiting.ts";
 
 const [DIALLER, TARGET] = [0, 1];

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { writeScript } from "../src/features/author.ts";
-import { runFeatures } from "../src/features/features.ts";
-import { silent } from "../src/progress.ts";
+import { writeScript } from "../src/workloads/features/author.ts";
+import { runFeatures } from "../src/workloads/features/features.ts";
+import { silent } from "../src/output/progress.ts";
 
 it("generates the same keys for a seed, which split and join paragraphs", () => {
   const script = writeScript(1, 5_000, 2_000);

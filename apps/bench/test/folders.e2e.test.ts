@@ -1,7 +1,7 @@
 /** Copied and restored data folders, with real peers. */
 import { afterAll, expect, test } from "vitest";
-import { runFolders } from "../src/folders.ts";
-import { endAllProcesses } from "../src/processes.ts";
+import { runFolders } from "../src/faults/folders.ts";
+import { endAllProcesses } from "../src/servers/processes.ts";
 
 afterAll(endAllProcesses);
 

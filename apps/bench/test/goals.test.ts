@@ -1,6 +1,6 @@
 /** The table of goals divides the right figures, and claims no more than they show. */
 import { expect, test } from "vitest";
-import { dayLabel, openingLabels } from "../src/compare/day-rows.ts";
+import { dayLabel, openingLabels } from "../src/workloads/compare/day-rows.ts";
 import { Figures } from "../src/report/figures.ts";
 import { goalsTable } from "../src/report/goals.ts";
 import { GOAL_PLAN } from "../src/report/plan.ts";

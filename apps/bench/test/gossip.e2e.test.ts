@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { runGossip } from "../src/gossip.ts";
+import { runGossip } from "../src/faults/mesh/gossip.ts";
 
 it("in a mesh of ten an update is sent nine times, and with loss none is missing, the same in each run", async () => {
   const run = () => runGossip({ peers: [10], seconds: 1, seed: 3 });

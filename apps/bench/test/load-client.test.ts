@@ -4,9 +4,9 @@ import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
 import { type WebSocket, WebSocketServer } from "ws";
 import * as Y from "yjs";
-import { KEYSTROKE_ROOT } from "../src/keystrokes.ts";
-import { openLoadClient } from "../src/load-client.ts";
-import { EMPTY_UPDATE, decodeSyncFrame, encodeStep2, encodeUpdate } from "../src/wire.ts";
+import { KEYSTROKE_ROOT } from "../src/clients/keystrokes.ts";
+import { openLoadClient } from "../src/clients/load-client.ts";
+import { EMPTY_UPDATE, decodeSyncFrame, encodeStep2, encodeUpdate } from "../src/clients/wire.ts";
 
 test.for([1, 100, 5_000])("%i keystrokes that come back in one frame", async (count) => {
   const server = new WebSocketServer({ host: "127.0.0.1", port: 0 });

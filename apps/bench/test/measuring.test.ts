@@ -3,14 +3,14 @@ import { writeFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { LONG } from "../../../scripts/test/rounds.ts";
 import * as Y from "yjs";
-import { ClockSet, clocksOf } from "../src/clock-ranges.ts";
-import { KEYSTROKE_ROOT, KeystrokeWriter, readStamps } from "../src/keystrokes.ts";
+import { ClockSet, clocksOf } from "../src/clients/clock-ranges.ts";
+import { KEYSTROKE_ROOT, KeystrokeWriter, readStamps } from "../src/clients/keystrokes.ts";
 import { makeScratch } from "../src/scratch.ts";
-import { median, quantile, seededRandom } from "../src/statistics.ts";
-import { watchStolenTime } from "../src/stolen-time.ts";
-import { orderOf, readSystemCalls } from "../src/system-calls.ts";
-import { formatTable } from "../src/table.ts";
-import { decodeSyncFrame, encodeStep1, encodeStep2, encodeUpdate } from "../src/wire.ts";
+import { median, quantile, seededRandom } from "../src/measuring/statistics.ts";
+import { watchStolenTime } from "../src/measuring/stolen-time.ts";
+import { orderOf, readSystemCalls } from "../src/measuring/system-calls.ts";
+import { formatTable } from "../src/output/table.ts";
+import { decodeSyncFrame, encodeStep1, encodeStep2, encodeUpdate } from "../src/clients/wire.ts";
 
 describe("keystrokes", () => {
   test("updates written by hand are updates that Yjs integrates, in runs from the last to the first", () => {

@@ -1,8 +1,8 @@
 /** Both procedures of the guide, with real peers and a few stock clients. `npm run bench` measures them. */
 import { afterAll, expect, test } from "vitest";
-import { runMoveSpace } from "../src/move-space/move-space.ts";
-import { runSplit } from "../src/move-space/split.ts";
-import { endAllProcesses } from "../src/processes.ts";
+import { runMoveSpace } from "../src/faults/move-space/move-space.ts";
+import { runSplit } from "../src/faults/move-space/split.ts";
+import { endAllProcesses } from "../src/servers/processes.ts";
 
 afterAll(endAllProcesses);
 

@@ -1,8 +1,8 @@
 /** A few tabs move from another server while they type. The measured one is a command: `npm run bench -- move`. */
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
-import { runMove } from "../src/move/move.ts";
-import { endAllProcesses } from "../src/processes.ts";
+import { runMove } from "../src/faults/move/move.ts";
+import { endAllProcesses } from "../src/servers/processes.ts";
 
 const SERVERS = [
   {

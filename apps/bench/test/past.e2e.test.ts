@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { silent } from "../src/progress.ts";
-import { runTill } from "../src/till.ts";
-import { runWhiteboard } from "../src/whiteboard.ts";
+import { silent } from "../src/output/progress.ts";
+import { runTill } from "../src/workloads/till.ts";
+import { runWhiteboard } from "../src/workloads/whiteboard.ts";
 
 it("[DOC92] a board and its copy have the shapes of the last frame", async () => {
   const { checks } = await runWhiteboard({ minutes: [1], progress: silent });

@@ -1,13 +1,13 @@
 /** The generated pages say what the results say, and where each result comes from. */
 import { readFile } from "node:fs/promises";
 import { expect, test } from "vitest";
-import { describeMachine } from "../src/machine.ts";
+import { describeMachine } from "../src/measuring/machine.ts";
 import { Figures } from "../src/report/figures.ts";
 import { replaceBlock } from "../src/report/markdown.ts";
 import { PLAN } from "../src/report/plan.ts";
 import { REPOSITORY, generate, readRun } from "../src/report/report.ts";
 import { SECTIONS } from "../src/report/sections.ts";
-import { readResult, saveResult } from "../src/results.ts";
+import { readResult, saveResult } from "../src/output/results.ts";
 import { makeScratch } from "../src/scratch.ts";
 
 const machine = { ...describeMachine(), cpu: "A processor", commit: "abc123", load: 7 };

@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
 
-const MODULE = fileURLToPath(new URL("../src/storm/reset-socket.ts", import.meta.url));
+const MODULE = fileURLToPath(new URL("../src/faults/storm/reset-socket.ts", import.meta.url));
 const SCRIPT = `
   import { connect, createServer } from "node:net";
   const { resetSocket } = await import(process.argv[1]);

@@ -3,7 +3,7 @@ import { readdir, writeFile } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { RESULTS } from "../src/report/report.ts";
 import { runAll, runPlan } from "../src/report/run.ts";
-import { readResult } from "../src/results.ts";
+import { readResult } from "../src/output/results.ts";
 import { makeScratch } from "../src/scratch.ts";
 
 const WORKLOADS = `

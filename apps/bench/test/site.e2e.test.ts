@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { silent } from "../src/progress.ts";
-import { runSite } from "../src/site.ts";
+import { silent } from "../src/output/progress.ts";
+import { runSite } from "../src/workloads/site.ts";
 
 it("measures a site as it grows, and gets the right answers", async () => {
   const [{ head, rows }] = (await runSite({ records: [60, 20], progress: silent })).tables;

@@ -1,8 +1,8 @@
 /** The workloads of spaces at a small size. Their speed is not judged here. */
 import { expect, it } from "vitest";
 import { sweep } from "../../../scripts/test/rounds.ts";
-import { runService } from "../src/spaces/service.ts";
-import { SPACES_ROWS, runSpaces } from "../src/spaces/spaces.ts";
+import { runService } from "../src/workloads/spaces/service.ts";
+import { SPACES_ROWS, runSpaces } from "../src/workloads/spaces/spaces.ts";
 
 it.each(sweep(Object.keys(SPACES_ROWS)))("the %s row measures every figure that the report shows", async (row) => {
   const result = await runSpaces({ only: [row], spaces: 3, seconds: 0.3 });

@@ -2,10 +2,10 @@
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
 import { rounds } from "../../../scripts/test/rounds.ts";
-import { chaosResult, runChaos } from "../src/chaos.ts";
-import { runFolders } from "../src/folders.ts";
-import { endAllProcesses } from "../src/processes.ts";
-import { runTrace, traceResult } from "../src/trace.ts";
+import { chaosResult, runChaos } from "../src/faults/chaos/chaos.ts";
+import { runFolders } from "../src/faults/folders.ts";
+import { endAllProcesses } from "../src/servers/processes.ts";
+import { runTrace, traceResult } from "../src/faults/trace.ts";
 
 const path = fileURLToPath(new URL("./stand-in/peer.ts", import.meta.url));
 const honest = { path };

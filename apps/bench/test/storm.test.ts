@@ -1,11 +1,11 @@
 /** Tests a storm's fault plan and the checks on its report. The full run is `npm run bench -- storm`. */
 import { afterAll, expect, test } from "vitest";
-import { endAllProcesses } from "../src/processes.ts";
-import { isGood } from "../src/results.ts";
-import { seededRandom } from "../src/statistics.ts";
-import { stormResult } from "../src/storm/judge.ts";
-import { FAULT_KINDS, planStorm, survivorsOf } from "../src/storm/plan.ts";
-import type { StormReport } from "../src/storm/storm.ts";
+import { endAllProcesses } from "../src/servers/processes.ts";
+import { isGood } from "../src/output/results.ts";
+import { seededRandom } from "../src/measuring/statistics.ts";
+import { stormResult } from "../src/faults/storm/judge.ts";
+import { FAULT_KINDS, planStorm, survivorsOf } from "../src/faults/storm/plan.ts";
+import type { StormReport } from "../src/faults/storm/storm.ts";
 
 afterAll(endAllProcesses);
 

@@ -1,11 +1,11 @@
 /** A trace of two people who type at once, made here, through three peers in a line. */
 import { afterAll, describe, expect, test } from "vitest";
 import * as Y from "yjs";
-import { endAllProcesses } from "../src/processes.ts";
-import { isGood } from "../src/results.ts";
-import { seededRandom } from "../src/statistics.ts";
-import { TRACE_ROOT, type Trace, type Transaction, readTrace, typeTrace } from "../src/trace-format.ts";
-import { runTrace, traceResult } from "../src/trace.ts";
+import { endAllProcesses } from "../src/servers/processes.ts";
+import { isGood } from "../src/output/results.ts";
+import { seededRandom } from "../src/measuring/statistics.ts";
+import { TRACE_ROOT, type Trace, type Transaction, readTrace, typeTrace } from "../src/faults/trace-format.ts";
+import { runTrace, traceResult } from "../src/faults/trace.ts";
 import { makeScratch } from "../src/scratch.ts";
 import { writeFile } from "node:fs/promises";
 

@@ -1,8 +1,8 @@
 /** The generated blocks of pages that are otherwise written by hand. */
-import { hocuspocusCluster } from "../compare/clusters.ts";
-import { dayLabel } from "../compare/day-rows.ts";
-import type { Table } from "../results.ts";
-import { formatFigure, formatMarkdown } from "../table.ts";
+import { hocuspocusCluster } from "../workloads/compare/clusters.ts";
+import { dayLabel } from "../workloads/compare/day-rows.ts";
+import type { Table } from "../output/results.ts";
+import { formatFigure, formatMarkdown } from "../output/table.ts";
 import { diskUse, featureCosts, idleFollowers, memoryUse, millionUsers, planningValues } from "./capacity.ts";
 import { IMAGES } from "./chart.ts";
 import type { Figures, Run } from "./figures.ts";

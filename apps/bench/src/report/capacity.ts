@@ -1,9 +1,9 @@
 /** Derives the figures of the capacity planning guide from the results. */
-import { KEY_INTERVAL_MS, TABS_PER_TYPIST } from "../compare/arrivals.ts";
-import { dayLabel } from "../compare/day-rows.ts";
-import { FEATURE_FIGURES, SETUPS } from "../features/features.ts";
-import { SERVICE_FIGURES, serviceColumn } from "../spaces/service.ts";
-import { formatFigure, formatMarkdown } from "../table.ts";
+import { KEY_INTERVAL_MS, TABS_PER_TYPIST } from "../workloads/compare/arrivals.ts";
+import { dayLabel } from "../workloads/compare/day-rows.ts";
+import { FEATURE_FIGURES, SETUPS } from "../workloads/features/features.ts";
+import { SERVICE_FIGURES, serviceColumn } from "../workloads/spaces/service.ts";
+import { formatFigure, formatMarkdown } from "../output/table.ts";
 import type { Figures, Run } from "./figures.ts";
 import { wrap } from "./markdown.ts";
 

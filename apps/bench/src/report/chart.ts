@@ -1,8 +1,8 @@
 /** Draws a table as bar charts in one standalone SVG image, which follows the reader's light or dark colour scheme. */
 import * as Plot from "@observablehq/plot";
 import { parseHTML } from "linkedom";
-import type { Table } from "../results.ts";
-import { type Cell, formatFigure } from "../table.ts";
+import type { Table } from "../output/results.ts";
+import { type Cell, formatFigure } from "../output/table.ts";
 import { isOurs, numberOf } from "./figures.ts";
 
 /** The parts of the DOM that are used here. This package is compiled without DOM types. */

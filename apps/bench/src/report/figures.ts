@@ -1,6 +1,6 @@
 /** Looks up figures in the saved results. A result that was not measured gives dashes, but a wrong label throws. */
-import type { SavedResult, Table } from "../results.ts";
-import { type Cell, formatFigure } from "../table.ts";
+import type { SavedResult, Table } from "../output/results.ts";
+import { type Cell, formatFigure } from "../output/table.ts";
 import type { ResultName } from "./plan.ts";
 
 /** The figures of every published result. */

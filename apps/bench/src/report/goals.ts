@@ -1,10 +1,10 @@
 /** Derives the table of performance goals from the results of several workloads. It measures nothing itself. */
-import { floorCluster, hocuspocusCluster } from "../compare/clusters.ts";
-import { dayLabel, openingLabels } from "../compare/day-rows.ts";
-import { DISMISSAL_MS_MAX } from "../conflicts.ts";
-import type { Table } from "../results.ts";
-import { IDLE_PERCENT_PER_SPACE_MAX } from "../spaces/spaces.ts";
-import { type Cell, formatCell, formatFigure } from "../table.ts";
+import { floorCluster, hocuspocusCluster } from "../workloads/compare/clusters.ts";
+import { dayLabel, openingLabels } from "../workloads/compare/day-rows.ts";
+import { DISMISSAL_MS_MAX } from "../workloads/conflicts.ts";
+import type { Table } from "../output/results.ts";
+import { IDLE_PERCENT_PER_SPACE_MAX } from "../workloads/spaces/spaces.ts";
+import { type Cell, formatCell, formatFigure } from "../output/table.ts";
 import { type Figures, numberOf } from "./figures.ts";
 import type { GOAL_PLAN } from "./plan.ts";
 

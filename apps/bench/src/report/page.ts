@@ -1,6 +1,6 @@
 /** Puts docs/BENCHMARKS.md together. */
-import { type Machine, describeHardware } from "../machine.ts";
-import { formatMarkdown } from "../table.ts";
+import { type Machine, describeHardware } from "../measuring/machine.ts";
+import { formatMarkdown } from "../output/table.ts";
 import { IMAGES } from "./chart.ts";
 import type { Figures, Run } from "./figures.ts";
 import { wrap } from "./markdown.ts";

@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { readResult } from "../results.ts";
+import { readResult } from "../output/results.ts";
 import { BLOCKS, HEADLINE_CHART, headlineTable } from "./blocks.ts";
 import { IMAGES, drawChart } from "./chart.ts";
 import { Figures, type Run } from "./figures.ts";

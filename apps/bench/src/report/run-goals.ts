@@ -1,7 +1,7 @@
 /** Measures only the workloads behind the table of goals, at any size, and saves nothing. */
-import { installCompetitors } from "../contenders.ts";
+import { installCompetitors } from "../servers/contenders.ts";
 import { makeScratch } from "../scratch.ts";
-import { formatTable } from "../table.ts";
+import { formatTable } from "../output/table.ts";
 import { goalsTable } from "./goals.ts";
 import { GOAL_PLAN } from "./plan.ts";
 import { readFigures } from "./report.ts";

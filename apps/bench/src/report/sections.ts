@@ -1,13 +1,13 @@
 /** The question and method of each published result, in page order. A method describes the load, never the outcome. */
-import { SHAPES } from "../awkward/documents.ts";
-import { LIMIT_MIB } from "../awkward/measured-peer.ts";
-import { TABS } from "../awkward/operations.ts";
-import { RETURN_SECONDS_MAX, RUNS_TABLE, SLOW_SYNC_MS } from "../compare/day-rows.ts";
-import { CRASH_RATE, WRITERS } from "../compare/rows.ts";
-import { STEP_TIMEOUT_MS } from "../compare/working-day.ts";
-import { PAGE_KB } from "../features/features.ts";
-import { formatCell } from "../table.ts";
-import { BOARD } from "../whiteboard.ts";
+import { SHAPES } from "../workloads/awkward/documents.ts";
+import { LIMIT_MIB } from "../workloads/awkward/measured-peer.ts";
+import { TABS } from "../workloads/awkward/operations.ts";
+import { RETURN_SECONDS_MAX, RUNS_TABLE, SLOW_SYNC_MS } from "../workloads/compare/day-rows.ts";
+import { CRASH_RATE, WRITERS } from "../workloads/compare/rows.ts";
+import { STEP_TIMEOUT_MS } from "../workloads/compare/working-day.ts";
+import { PAGE_KB } from "../workloads/features/features.ts";
+import { formatCell } from "../output/table.ts";
+import { BOARD } from "../workloads/whiteboard.ts";
 import type { Figures } from "./figures.ts";
 import type { ResultName } from "./plan.ts";
 

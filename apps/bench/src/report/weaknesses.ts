@@ -1,8 +1,8 @@
 /** The section "Where Yarrow is slower or larger". Remove a weakness only when a measurement shows that it is gone. */
-import { floorCluster } from "../compare/clusters.ts";
-import { SLOW_SYNC_MS, dayLabel, openingLabels } from "../compare/day-rows.ts";
-import { SERVICE_FIGURES, serviceColumn } from "../spaces/service.ts";
-import { type Cell, formatFigure, formatMarkdown } from "../table.ts";
+import { floorCluster } from "../workloads/compare/clusters.ts";
+import { SLOW_SYNC_MS, dayLabel, openingLabels } from "../workloads/compare/day-rows.ts";
+import { SERVICE_FIGURES, serviceColumn } from "../workloads/spaces/service.ts";
+import { type Cell, formatFigure, formatMarkdown } from "../output/table.ts";
 import { type Run, isOurs, numberOf } from "./figures.ts";
 import { bullets, wrap } from "./markdown.ts";
 import { SECTIONS, type Section, linkTo } from "./sections.ts";

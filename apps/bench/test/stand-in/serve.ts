@@ -19,7 +19,7 @@ import { join } from "node:path";
 import { WebSocket, WebSocketServer } from "ws";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
-import { decodeSyncFrame, encodeStep1, encodeStep2, encodeUpdate } from "../../src/wire.ts";
+import { decodeSyncFrame, encodeStep1, encodeStep2, encodeUpdate } from "../../src/clients/wire.ts";
 
 /** Longer than a storm: a moment at which all is stored must not be met by chance. */
 const FLUSH_INTERVAL_MS = 4_000;

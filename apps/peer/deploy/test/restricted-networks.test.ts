@@ -1,7 +1,7 @@
 /** Peers on separate machines, behind NAT and behind a real HTTP proxy, in network namespaces. */
 import { readFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
-import { Network } from "../../../bench/src/links/namespaces.ts";
+import { Network } from "../../../bench/src/workloads/links/namespaces.ts";
 import { followGuide } from "../../test/guide.ts";
 
 function createNetwork(): Network {

@@ -1,8 +1,8 @@
 /** Two daemons exchange real packets over a line that the kernel slows down and interrupts. */
 import { expect, onTestFinished, test } from "vitest";
-import { Network } from "../../../bench/src/links/namespaces.ts";
-import { deliveries, noise } from "../../../bench/src/links/site.ts";
-import { YarrowSite } from "../../../bench/src/links/yarrow-site.ts";
+import { Network } from "../../../bench/src/workloads/links/namespaces.ts";
+import { deliveries, noise } from "../../../bench/src/workloads/links/site.ts";
+import { YarrowSite } from "../../../bench/src/workloads/links/yarrow-site.ts";
 import { makeScratch } from "../../../bench/src/scratch.ts";
 import { eventually } from "../../test/command.ts";
 
