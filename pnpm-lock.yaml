@@ -207,6 +207,25 @@ importers:
         specifier: 0.18.15
         version: 0.18.15
 
+  apps/console:
+    dependencies:
+      '@fontsource-variable/instrument-sans':
+        specifier: 5.3.0
+        version: 5.3.0
+      '@yarrow/ui':
+        specifier: workspace:*
+        version: link:../../packages/ui
+    devDependencies:
+      '@yarrow/core':
+        specifier: workspace:../../packages/core
+        version: link:../../packages/core
+      '@yarrow/protocol':
+        specifier: workspace:*
+        version: link:../../packages/protocol
+      vite:
+        specifier: 8.3.8
+        version: 8.3.8(@types/node@24.10.1)(esbuild@0.28.2)(jiti@2.7.0)(yaml@2.9.1)
+
   apps/examples:
     dependencies:
       '@fastify/websocket':
@@ -437,6 +456,9 @@ importers:
       '@fontsource-variable/instrument-sans':
         specifier: 5.3.0
         version: 5.3.0
+      '@yarrow/ui':
+        specifier: workspace:*
+        version: link:../../packages/ui
       y-codemirror.next:
         specifier: 0.3.6
         version: 0.3.6(@codemirror/state@6.7.6)(@codemirror/view@6.43.15)(yjs@13.6.33)
@@ -450,12 +472,6 @@ importers:
         specifier: 'catalog:'
         version: 13.6.33
     devDependencies:
-      '@yarrow/core':
-        specifier: workspace:../../packages/core
-        version: link:../../packages/core
-      '@yarrow/protocol':
-        specifier: workspace:*
-        version: link:../../packages/protocol
       vite:
         specifier: 8.3.8
         version: 8.3.8(@types/node@24.10.1)(esbuild@0.28.2)(jiti@2.7.0)(yaml@2.9.1)
@@ -854,6 +870,8 @@ importers:
       yjs:
         specifier: 'catalog:'
         version: 13.6.33
+
+  packages/ui: {}
 
   scripts:
     devDependencies:

@@ -26,8 +26,8 @@ const folders = {
   client: "packages/client",
   core: "packages/core",
 };
-/** The command and the playground. Both bundle their libraries. */
-const programs = ["apps/peer", "apps/playground"];
+/** The command and its pages. They bundle their libraries. */
+const programs = ["apps/peer", "apps/console", "apps/playground"];
 /** Code that only tests, simulations and benchmarks import. It is built but not published. */
 const leftOut = ["replica/memory", "core/client"];
 const CLIENT_IN_LIB = "lib/core/dist/client";
@@ -110,7 +110,7 @@ async function assemble() {
   await cp(join(root, folders.core, "require"), join(root, "lib/core/require"), { recursive: true });
   bundle(folders.core, ["esm", "cjs", "threads"]);
   declareCommonJs(".");
-  for (const built of ["peer/bin", "peer/dist", "playground/dist"])
+  for (const built of ["peer/bin", "peer/dist", "console/dist", "playground/dist"])
     await cp(join(root, "apps", built), join(root, "lib", built), { recursive: true });
   for (const file of ["alerts.yaml", "dashboard.json"])
     await cp(join(root, "apps/peer/deploy/chart/files", file), join(root, "lib/monitoring", file));

@@ -30,7 +30,7 @@ const external = Object.keys({ ...dependencies, ...peerDependencies }).filter((n
 const FIRST = ["src/node-version.ts", "src/documents/yjs-copies.ts"].map(pathOf);
 const LIBRARY = ["src/index.ts", "src/command.ts"];
 const THREADS = readdirSync(pathOf("src/threads"));
-const CONSOLE = "playground/dist/console";
+const CONSOLE = "console/dist";
 /** Each file adds to the time to start, so everything that an entry point always loads goes into few of them. */
 const GROUPS: Rolldown.CodeSplittingGroup[] = [
   { name: "first", test: (id) => FIRST.includes(normalize(id)), priority: 1 },

@@ -19,10 +19,10 @@ const USED_BY_ALL =
   /^[^/]+$|\/(?:package|tsconfig)\.json$|\/bundle\.config\.ts$|\/test\/(?:run-folder|shared-process|process-state|warm-threads)\.ts$/;
 const GOES_BEYOND_IMPORTS = /import\.meta|process\.cwd|child_process|worker_threads|createRequire|\/dist\//;
 const NAMES_PAGES = /\.md["`$]|["`/]docs["`/]|llms\.txt/;
-/** The library's modules that load files without importing them, each with the folder of those files. */
-const LOADED_FOLDERS: Readonly<Record<string, string>> = {
-  "packages/core/src/base/threads/thread-files.ts": "packages/core/src/threads/",
-  "packages/core/src/http/console-page.ts": "apps/playground/",
+/** The library's modules that load files without importing them, each with the folders of those files. */
+const LOADED_FOLDERS: Readonly<Record<string, readonly string[]>> = {
+  "packages/core/src/base/threads/thread-files.ts": ["packages/core/src/threads/"],
+  "packages/core/src/http/console-page.ts": ["apps/console/", "packages/ui/"],
 };
 
 /** `changed` may include files that have been deleted. */
@@ -64,8 +64,10 @@ function importsOf(workspace: Workspace): Use[] {
 }
 
 function loadsOf(paths: readonly string[]): Use[] {
-  return Object.entries(LOADED_FOLDERS).flatMap(([user, folder]) =>
-    paths.filter((path) => path.startsWith(folder) && !path.includes("/test/")).map((file) => ({ user, file })),
+  return Object.entries(LOADED_FOLDERS).flatMap(([user, folders]) =>
+    paths
+      .filter((path) => folders.some((folder) => path.startsWith(folder)) && !path.includes("/test/"))
+      .map((file) => ({ user, file })),
   );
 }
 

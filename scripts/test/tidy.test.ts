@@ -369,6 +369,7 @@ test("the rules read this repository, and find its packages", () => {
   expect(names).toEqual([
     "bench",
     "client",
+    "console",
     "content",
     "core",
     "examples",
@@ -381,6 +382,7 @@ test("the rules read this repository, and find its packages", () => {
     "replica",
     "simulator",
     "site",
+    "ui",
   ]);
 });
 

@@ -32,13 +32,13 @@ const LAYERS: readonly Layer[] = [
   { name: "bench", below: ["protocol", "replica", "relay", "client", "core"] },
   { name: "examples", below: ["client", "core"] },
   { name: "notes", below: ["client", "core"] },
-  { name: "playground", below: [] },
+  { name: "ui", below: [] },
+  { name: "console", below: ["protocol", "core", "ui"] },
+  // It shows that stock providers are enough.
+  { name: "playground", below: ["ui"] },
   { name: "native", below: ["client", "core"] },
   { name: "site", below: [] },
 ];
-
-/** The playground shows that stock providers are enough. The console beside it shares the peer's status and problems. */
-const CONSOLE = { sources: "apps/playground/src/console/", layer: { name: "console", below: ["protocol", "core"] } };
 
 const CORE_SOURCES = "packages/core/src/";
 const READER = "documents/reader.ts";
@@ -147,9 +147,7 @@ function checkManifest({ name, folder, manifest }: Package): Violation[] {
 
 function checkImports(workspace: Workspace, module: Module): Violation[] {
   const owner = packageOf(workspace, module.path);
-  const layer = module.path.startsWith(CONSOLE.sources)
-    ? CONSOLE.layer
-    : LAYERS.find(({ name }) => name === owner?.name);
+  const layer = LAYERS.find(({ name }) => name === owner?.name);
   if (owner === undefined || layer === undefined) return [];
   const isSource = module.path.startsWith(`${owner.folder}/src/`);
   return module.imports.flatMap((found) => {

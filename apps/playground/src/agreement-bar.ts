@@ -1,6 +1,6 @@
 /** The status bar above the editors. It shows whether all peers are in sync and, if not, which hold which version. */
-import { element } from "./element.ts";
-import { FingerprintView } from "./fingerprint-view.ts";
+import { element } from "@yarrow/ui/element";
+import { FingerprintView } from "@yarrow/ui/fingerprint-view";
 import { colorAt } from "./people.ts";
 import { inWords, isCutOff, type Agreement, type PeerView } from "./peer-state.ts";
 

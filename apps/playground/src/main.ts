@@ -3,18 +3,18 @@
  * opens the playground.
  */
 import "@fontsource-variable/instrument-sans/wght.css";
-import "./styles/tokens.css";
-import "./styles/base.css";
-import "./styles/fingerprint.css";
+import "@yarrow/ui/tokens.css";
+import "@yarrow/ui/base.css";
+import "@yarrow/ui/fingerprint.css";
 import "./styles/page.css";
 import "./styles/topology.css";
 import "./styles/agreement.css";
 import "./styles/panel.css";
 import "./styles/editor.css";
-import { byId } from "./element.ts";
+import { byId } from "@yarrow/ui/element";
 import { fetchPasses, fetchPeers, type PeerAddress } from "./peers-api.ts";
 import { Playground } from "./playground.ts";
-import { startTheme } from "./theme.ts";
+import { startTheme } from "@yarrow/ui/theme";
 
 const DEFAULT_DOCUMENT = "welcome";
 const RETRY_MS = 1_000;

@@ -1,5 +1,5 @@
 /** The sign-in menu of an editor: one of the demo's users, no token, or a pasted token. */
-import { element } from "./element.ts";
+import { element } from "@yarrow/ui/element";
 import { NOBODY, readPass, type Pass } from "./passes.ts";
 
 const MAY = { none: "is refused", read: "may read", write: "may write" } as const;

@@ -1,7 +1,7 @@
 /** The panel for one peer: its editor, and its status below. */
 import { Editor, type Connection } from "./editor.ts";
-import { element, svgElement } from "./element.ts";
-import { FingerprintView } from "./fingerprint-view.ts";
+import { element, svgElement } from "@yarrow/ui/element";
+import { FingerprintView } from "@yarrow/ui/fingerprint-view";
 import { PassPicker } from "./pass-picker.ts";
 import type { Pass } from "./passes.ts";
 import { peopleRow } from "./people-row.ts";

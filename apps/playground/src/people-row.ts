@@ -1,5 +1,5 @@
 /** Shows the users in a document as a row of initials. A long row ends with a count of the rest. */
-import { element } from "./element.ts";
+import { element } from "@yarrow/ui/element";
 import type { Person } from "./people.ts";
 
 const SHOWN_MAX = 5;

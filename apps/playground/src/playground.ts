@@ -4,7 +4,7 @@
  */
 import { AgreementBar, SETTLING_MS, moodOf } from "./agreement-bar.ts";
 import { Announcer } from "./announcer.ts";
-import { byId } from "./element.ts";
+import { byId } from "@yarrow/ui/element";
 import type { Pass } from "./passes.ts";
 import { PeerPanel, type PanelOptions } from "./peer-panel.ts";
 import { agreementOf, type PeerView } from "./peer-state.ts";

@@ -2,7 +2,7 @@
  * Draws the cluster topology. Peers sit on a circle. Each link is two lines, one from each end, that meet while the
  * link is up and hang loose while it is cut.
  */
-import { element, svgElement } from "./element.ts";
+import { element, svgElement } from "@yarrow/ui/element";
 import { colorAt } from "./people.ts";
 import { inWords, isCutOff, linkBetween, peerState, type LinkState, type PeerView } from "./peer-state.ts";
 

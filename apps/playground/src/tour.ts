@@ -1,5 +1,5 @@
 /** The guided tour. Each step is ticked when the page sees it happen, and the next open step is highlighted. */
-import { element } from "./element.ts";
+import { element } from "@yarrow/ui/element";
 import { isCutOff, type Agreement, type PeerView } from "./peer-state.ts";
 
 export interface TourProgress {

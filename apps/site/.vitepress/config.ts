@@ -10,8 +10,8 @@ import { sidebarOf } from "./sidebar.ts";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 const { version, description } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
-const logo = `data:image/svg+xml;base64,${readFileSync(join(root, "apps/playground/console/icon.svg"), "base64")}`;
-const colours = readFileSync(join(root, "apps/playground/src/styles/tokens.css"), "utf8");
+const logo = `data:image/svg+xml;base64,${readFileSync(join(root, "apps/console/icon.svg"), "base64")}`;
+const colours = readFileSync(join(root, "packages/ui/src/styles/tokens.css"), "utf8");
 const linkedFiles = new Set<string>();
 
 export default defineConfig({

@@ -87,7 +87,7 @@ function writeDocumentation(tree: string, node: string, version: string): void {
     "The package includes Node.js and libraries, whose licences follow. Debian systems also have the licences that\n" +
       "these refer to in /usr/share/common-licenses/Apache-2.0 and /usr/share/common-licenses/GPL.\n",
     read(node, "LICENSE"),
-    ...["peer/dist", "playground/dist", "playground/dist/console"].map((built) => read(program, built, "LICENSES.md")),
+    ...["peer/dist", "playground/dist", "console/dist"].map((built) => read(program, built, "LICENSES.md")),
     ...libraries.map((file) => `${dirname(file)}:\n\n${read(program, file)}`),
   ];
   const maintainer = /^Maintainer: (.*)$/m.exec(read(SOURCES, "control"))?.[1];

@@ -23,7 +23,7 @@ const UNUSED = /^(?:node_modules|deps|browser|test|tools)$|\.(?:c|cc|cpp|h|hpp|g
 
 /** `platforms` selects native binaries by their path below `prebuilds/`, such as `linux-x64.node`. */
 export function copyProgram(target: string, platforms = /^linux(?:musl)?-(?:x64|arm64)\b/): void {
-  for (const built of ["peer/bin", "peer/dist", "playground/dist"])
+  for (const built of ["peer/bin", "peer/dist", "console/dist", "playground/dist"])
     cpSync(join(ROOT, "apps", built), join(target, built), { recursive: true });
   cpSync(join(ROOT, "LICENSE"), join(target, "LICENSE"));
   const manifest = { name: "yarrow", version: readManifest(ROOT).version, private: true, type: "module" };

@@ -89,7 +89,7 @@ function findFolder(): string {
   // CommonJS bundles have no `import.meta.url`.
   const own = (import.meta.url as string | undefined) ?? "file:///bundle.cjs";
   const parents = /\/http\/console-page\.[jt]s$/.test(own) ? ["../../..", "../../../../apps"] : ["../.."];
-  const folders = parents.map((parent) => fileURLToPath(new URL(`${parent}/playground/dist/console`, own)));
+  const folders = parents.map((parent) => fileURLToPath(new URL(`${parent}/console/dist`, own)));
   const found = folders.find((folder) => existsSync(join(folder, "index.html")));
   if (found !== undefined) return found;
   const hint = "In a checkout, run `npm run build`. In an application, exclude @yarrow/core from the bundle.";

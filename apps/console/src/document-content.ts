@@ -1,0 +1,74 @@
+/** Reads and draws the roots of a document. */
+import { element } from "@yarrow/ui/element";
+import { ask } from "./api.ts";
+import { count, formatNumber, printable } from "./format.ts";
+import { badge, withCode } from "./render.ts";
+import { readableText } from "./rich-text.ts";
+import { isFields } from "./values.ts";
+import type { Fields } from "./values.ts";
+
+export interface Content {
+  readonly name: string;
+  readonly state: "alive" | "deleted" | "absent";
+  readonly incarnation: number;
+  readonly fingerprint: string;
+  readonly roots: Readonly<Record<string, { readonly kind: string; readonly value: unknown }>>;
+  readonly whole?: boolean;
+}
+
+export type Moment = { readonly at: number } | { readonly version: string };
+
+/** Laying out more text than this would make the slider stutter. */
+const CHARACTERS_MAX = 100_000;
+const ROOTS_MAX = 100;
+const TYPES: Readonly<Record<string, string>> = {
+  text: "Y.Text",
+  map: "Y.Map",
+  array: "Y.Array",
+  xml: "Y.XmlFragment",
+};
+
+/** The name goes in the query, because a browser would rewrite a path such as `a/../b`. */
+export function readContent(name: string, moment?: Moment, signal?: AbortSignal): Promise<Content> {
+  return ask(moment === undefined ? "documents/" : "past/", { query: { name, ...moment }, signal });
+}
+
+/** Undefined unless the document is a record. */
+export function fieldsOf({ roots: { data } }: Content): Fields | undefined {
+  return isFields(data?.value) ? data.value : undefined;
+}
+
+/** The headers with which a write fails unless the document is still in this state. */
+export function unlessChanged({ state, fingerprint }: Content): Record<string, string> {
+  return state === "alive" ? { "if-match": `"${fingerprint}"` } : { "if-none-match": "*" };
+}
+
+/** Leaves out the fields of a record, which have a form. */
+export function drawContent(content: Content): HTMLElement[] {
+  const { state, roots, whole } = content;
+  if (state === "deleted") return [note("The document is deleted at this point in its history.")];
+  if (state === "absent") return [note("This peer did not have the document yet.")];
+  if (Object.keys(roots).length === 0) return [note("The document is empty.")];
+  const all = Object.entries(roots).filter(([name]) => name !== "data" || fieldsOf(content) === undefined);
+  const shown = all.slice(0, ROOTS_MAX);
+  const share = Math.floor(CHARACTERS_MAX / shown.length);
+  const parts = shown.map(([name, { kind, value }]) => {
+    const source = typeof value === "string" ? value : JSON.stringify(value, undefined, 2);
+    const text = kind === "xml" ? readableText(source) : source;
+    const cut = `Showing ${formatNumber(share)} of ${count(text.length, "character")}. \`yarrow show\` prints them all.`;
+    return element(
+      "section",
+      {},
+      element("h3", {}, element("bdi", {}, printable(name)), badge("neutral", TYPES[kind] ?? kind)),
+      element("pre", { "data-kind": kind }, text.slice(0, share)),
+      ...(text.length > share ? [note(cut)] : []),
+    );
+  });
+  if (all.length > shown.length) parts.push(note(`Showing ${ROOTS_MAX} of ${count(all.length, "root")}.`));
+  if (whole === false) parts.unshift(note("Some content is missing, because part of the history is damaged."));
+  return parts;
+}
+
+function note(text: string): HTMLElement {
+  return element("p", { class: "hint" }, ...withCode(text));
+}

@@ -1,0 +1,54 @@
+/** DOM helpers for content that is redrawn several times a second. */
+import { byId, element, svgElement } from "@yarrow/ui/element";
+import type { Tone } from "./status.ts";
+
+export type Child = Node | string;
+
+/**
+ * Makes the children of `parent` match `children`, changing only what differs. Focus, selection and scroll positions
+ * therefore survive a redraw. Existing elements are reused, so the children must not have event listeners.
+ */
+export function render(parent: Element, ...children: readonly Child[]): void {
+  const present = [...parent.childNodes];
+  for (const [index, child] of children.entries()) {
+    const wanted = typeof child === "string" ? document.createTextNode(child) : child;
+    const old = present[index];
+    if (old === undefined) parent.append(wanted);
+    else if (old.nodeName !== wanted.nodeName) old.replaceWith(wanted);
+    else if (old instanceof Element && wanted instanceof Element) update(old, wanted);
+    else if (old.nodeValue !== wanted.nodeValue) old.nodeValue = wanted.nodeValue;
+  }
+  for (const extra of present.slice(children.length)) extra.remove();
+}
+
+function update(old: Element, wanted: Element): void {
+  if (old.isEqualNode(wanted)) return;
+  for (const name of old.getAttributeNames()) if (!wanted.hasAttribute(name)) old.removeAttribute(name);
+  for (const { name, value } of wanted.attributes) if (old.getAttribute(name) !== value) old.setAttribute(name, value);
+  render(old, ...wanted.childNodes);
+}
+
+export function inputById(id: string): HTMLInputElement {
+  return byId(id) as HTMLInputElement;
+}
+
+export function badge(tone: Tone | "neutral", text: string): HTMLElement {
+  return element("span", { class: "badge", "data-tone": tone }, text);
+}
+
+export function folderIcon(): SVGElement {
+  const d = "M2 5.5a2 2 0 0 1 2-2h3.5l2 2.5H16a2 2 0 0 1 2 2v6.5a2 2 0 0 1-2 2H4a2 2 0 0 1-2-2z";
+  return svgElement("svg", { class: "icon", viewBox: "0 0 20 20", "aria-hidden": "true" }, svgElement("path", { d }));
+}
+
+/** Sets the parts between backticks as code. */
+export function withCode(text: string): Child[] {
+  return text.split("`").map((part, index) => (index % 2 === 0 ? part : element("code", {}, part)));
+}
+
+/** A table that scrolls by itself, also with the keyboard, if it does not fit. */
+export function table(label: string, columns: readonly string[], rows: readonly Node[]): HTMLElement {
+  const head = element("tr", {}, ...columns.map((name) => element("th", { scope: "col" }, name)));
+  const whole = element("table", {}, element("thead", {}, head), element("tbody", {}, ...rows));
+  return element("div", { class: "table", role: "region", "aria-label": label, tabindex: 0 }, whole);
+}
