@@ -476,6 +476,15 @@ importers:
         specifier: 8.3.8
         version: 8.3.8(@types/node@24.10.1)(esbuild@0.28.2)(jiti@2.7.0)(yaml@2.9.1)
 
+  packages/browsers:
+    dependencies:
+      '@sparticuz/chromium':
+        specifier: 153.0.0
+        version: 153.0.0(bare-buffer@3.7.1)
+      playwright-core:
+        specifier: 1.65.1
+        version: 1.65.1
+
   packages/client:
     dependencies:
       lib0:
@@ -871,6 +880,8 @@ importers:
         specifier: 'catalog:'
         version: 13.6.33
 
+  packages/testing: {}
+
   packages/ui: {}
 
   scripts:
@@ -878,9 +889,6 @@ importers:
       '@arethetypeswrong/cli':
         specifier: 0.18.5
         version: 0.18.5
-      '@sparticuz/chromium':
-        specifier: 153.0.0
-        version: 153.0.0(bare-buffer@3.7.1)
       knip:
         specifier: 6.44.2
         version: 6.44.2
@@ -899,9 +907,6 @@ importers:
       oxlint-tsgolint:
         specifier: 7.0.2007
         version: 7.0.2007
-      playwright-core:
-        specifier: 1.65.1
-        version: 1.65.1
       publint:
         specifier: 0.3.25
         version: 0.3.25

@@ -96,7 +96,7 @@ export default defineConfig({
     restoreMocks: true,
     unstubEnvs: true,
     tags: [{ name: "long", description: "A test that `npm test` runs only with --all." }],
-    globalSetup: ["scripts/test/run-folder.ts"],
+    globalSetup: ["packages/testing/src/run-folder.ts"],
     setupFiles: ["scripts/test/shared-process.ts"],
     // A sequencer would silently override the flag that shuffles the files.
     sequence: process.argv.includes("--sequence.shuffle.files") ? {} : { sequencer: EarlyFoldersFirst },

@@ -4,7 +4,7 @@
  * It starts on the machine's Node (20 or later), so it uses no dependencies and no recent syntax. Each step then runs
  * on the Node version that the install provides. `--checks-only` skips the tests. `--all`, used by CI, adds the slowest
  * parts: installing the package into empty folders, comparing it with the previous release, all rounds of the randomized
- * tests, the tests that are marked `LONG` (`test/rounds.ts`), and the end-to-end tier (`*.e2e.test.ts`).
+ * tests, the tests that are marked `LONG` (`@yarrow/testing`), and the end-to-end tier (`*.e2e.test.ts`).
  * `--part=NAME` runs one part of `--all`, as `.ci/run NAME` does.
  * `--shuffle` runs the test files in random order and prints the seed, which `--shuffle=SEED` uses again.
  * `--changed` runs only the test files that the changes since `main`, or since `--changed=COMMIT`, can affect.

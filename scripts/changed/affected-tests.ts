@@ -13,7 +13,7 @@ interface Use {
 
 const TEST = /\.test\.ts$/;
 const PAGE = /\.md$|^docs\/|^llms\.txt$/;
-const LIBRARY_SOURCE = /^packages\/(?!simulator\/)[^/]+\/src\//;
+const LIBRARY_SOURCE = /^packages\/(?!(?:browsers|simulator|testing)\/)[^/]+\/src\//;
 /** Configuration, and the setup that runs before every test file. */
 const USED_BY_ALL =
   /^[^/]+$|\/(?:package|tsconfig)\.json$|\/bundle\.config\.ts$|\/test\/(?:run-folder|shared-process|process-state|warm-threads)\.ts$/;

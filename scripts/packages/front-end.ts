@@ -8,10 +8,10 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { createPeer } from "../../packages/core/src/index.ts";
 import type { Peer } from "../../packages/core/src/index.ts";
-import { launchBrowser } from "../browser.ts";
-import { FIREFOX, launchFirefox } from "../firefox.ts";
-import type { Tab } from "../firefox.ts";
-import { run } from "./run.ts";
+import { launchBrowser } from "../../packages/browsers/src/chromium.ts";
+import { FIREFOX, launchFirefox } from "../../packages/browsers/src/firefox.ts";
+import type { Tab } from "../../packages/browsers/src/firefox.ts";
+import { run } from "../../packages/testing/src/run.ts";
 
 const root = join(import.meta.dirname, "../..");
 const TOOLS = [

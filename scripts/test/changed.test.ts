@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { affectedTests } from "../changed/affected-tests.ts";
 import { changedFiles } from "../changed/changed-files.ts";
 import { readWorkspace } from "../tidy/workspace.ts";
-import { LONG } from "./rounds.ts";
+import { LONG } from "../../packages/testing/src/rounds.ts";
 
 const TREE = {
   "packages/protocol/package.json": JSON.stringify({
@@ -46,7 +46,8 @@ test.for([
 test("the selection knows each module of the library that locates files by itself", LONG, () => {
   const { files } = readWorkspace(fileURLToPath(new URL("../..", import.meta.url)));
   const loaders = [...files].filter(
-    ([path, text]) => /^packages\/(?!simulator)\w+\/src\/.*\.ts$/.test(path) && /import\.meta/.test(text),
+    ([path, text]) =>
+      /^packages\/(?!browsers|simulator|testing)\w+\/src\/.*\.ts$/.test(path) && /import\.meta/.test(text),
   );
   expect(loaders.length).toBeGreaterThan(0);
   for (const [path] of loaders) expect(files.get("scripts/changed/affected-tests.ts")).toContain(`"${path}"`);

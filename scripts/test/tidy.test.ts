@@ -368,6 +368,7 @@ test("the rules read this repository, and find its packages", () => {
   const names = workspace.packages.map(({ name }) => name).toSorted();
   expect(names).toEqual([
     "bench",
+    "browsers",
     "client",
     "console",
     "content",
@@ -382,6 +383,7 @@ test("the rules read this repository, and find its packages", () => {
     "replica",
     "simulator",
     "site",
+    "testing",
     "ui",
   ]);
 });

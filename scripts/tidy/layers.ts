@@ -17,6 +17,8 @@ interface Layer {
 
 /** From the bottom up. A package that is not listed here is itself a violation. */
 const LAYERS: readonly Layer[] = [
+  { name: "testing", below: [] },
+  { name: "browsers", below: [] },
   { name: "protocol", below: [], libraries: ["lib0"] },
   { name: "replica", below: ["protocol"], libraries: ["diff", "lib0", "yjs"] },
   { name: "relay", below: ["protocol", "replica"], libraries: ["lib0", "yjs", "y-protocols"] },
@@ -191,6 +193,7 @@ function checkRelative(
   if (target.startsWith(`${owner.folder}/`)) return checkFolders(module.path, target, where);
   const other = packageOf(workspace, `${target}/`);
   if (!isSource && other === undefined && target.startsWith("scripts/")) return [];
+  if (!isSource && ["testing", "browsers"].includes(other?.name ?? "")) return [];
   // The deployment tests stand above every package, and build their networks as the benchmarks do.
   if (module.path.startsWith("apps/peer/deploy/test/") && target.startsWith("apps/bench/src/")) return [];
   // The client's tests run against real peers.

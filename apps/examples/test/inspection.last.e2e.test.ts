@@ -7,7 +7,7 @@ import { connect } from "@yarrow/core/client";
 import { collection } from "@yarrow/core/client/collection";
 import { expect, it, onTestFinished } from "vitest";
 import { temporaryFolder, until } from "../../../packages/core/test/peers.ts";
-import { launchBrowser } from "../../../scripts/browser.ts";
+import { launchBrowser } from "../../../packages/browsers/src/chromium.ts";
 
 const examples = fileURLToPath(new URL("../", import.meta.url));
 const RECORDS = 2_000;

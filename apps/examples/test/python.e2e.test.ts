@@ -9,7 +9,7 @@ import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
 import { syncedTab } from "../../../packages/core/test/integration/application.ts";
 import { temporaryFolder, until } from "../../../packages/core/test/peers.ts";
-import { launchBrowser } from "../../../scripts/browser.ts";
+import { launchBrowser } from "../../../packages/browsers/src/chromium.ts";
 
 const examples = fileURLToPath(new URL("../", import.meta.url));
 

@@ -10,7 +10,7 @@ import { expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
 import { temporaryFolder, until } from "../../../packages/core/test/peers.ts";
 import { connectClient, connectSynced } from "../../../packages/core/test/stock-client.ts";
-import { sweep } from "../../../scripts/test/rounds.ts";
+import { sweep } from "../../../packages/testing/src/rounds.ts";
 
 const examples = fileURLToPath(new URL("../", import.meta.url));
 

@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import { connectControl } from "@yarrow/core/command";
 import { SECRET } from "../../../packages/core/test/features/consumers/receiver.ts";
 import { caller, readSigned, statusOf } from "../../../packages/core/test/integration/application.ts";
-import { IS_FULL_RUN } from "../../../scripts/test/rounds.ts";
+import { IS_FULL_RUN } from "../../../packages/testing/src/rounds.ts";
 import { eventually } from "./command.ts";
 import { serve } from "./spaces-daemon.ts";
 

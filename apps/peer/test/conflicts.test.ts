@@ -5,7 +5,7 @@ import { edit, offlineUser } from "../../../packages/core/test/features/conflict
 import { settle, startPeer } from "../../../packages/core/test/peers.ts";
 import { pageWith, saleOf, stoppedShop } from "../../../packages/core/test/repair/shop.ts";
 import { overwrite } from "../../../packages/core/test/repair/sites.ts";
-import { LONG } from "../../../scripts/test/rounds.ts";
+import { LONG } from "../../../packages/testing/src/rounds.ts";
 import { run } from "./command.ts";
 
 const setDose = (dose) => (doc) => {

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createPeer } from "@yarrow/core";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { LONG } from "../../../scripts/test/rounds.ts";
+import { LONG } from "../../../packages/testing/src/rounds.ts";
 import { readEditorSchema } from "../src/serve/read-editor-schema.ts";
 import { say } from "./say.ts";
 

@@ -7,7 +7,7 @@ import { once } from "node:events";
 import { createPeer } from "@yarrow/core";
 import { afterAll, describe, expect, test } from "vitest";
 import { withPeer } from "../src/control.ts";
-import { LONG } from "../../../scripts/test/rounds.ts";
+import { LONG } from "../../../packages/testing/src/rounds.ts";
 import { eventually, run, Workbench } from "./command.ts";
 import type { Running } from "./command.ts";
 

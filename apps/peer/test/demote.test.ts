@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { startPeer, temporaryFolder, until } from "../../../packages/core/test/peers.ts";
-import { LONG } from "../../../scripts/test/rounds.ts";
+import { LONG } from "../../../packages/testing/src/rounds.ts";
 import { say } from "./say.ts";
 
 const isEqual = (peer) => peer.status().links.some(({ equal }) => equal);

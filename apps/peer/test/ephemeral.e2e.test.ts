@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { hasStaging, holdAt, startGiver } from "../../../packages/core/test/database-transfer/transfers.ts";
 import { startPeer, until } from "../../../packages/core/test/peers.ts";
-import { freePort } from "../../../scripts/test/free-port.ts";
+import { freePort } from "../../../packages/testing/src/free-port.ts";
 import { COMMAND, eventually, run, Running, Workbench } from "./command.ts";
 
 const bench = new Workbench();

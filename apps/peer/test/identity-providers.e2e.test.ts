@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { makeSigner, startProvider } from "../../../packages/core/test/auth/mock-provider.ts";
 import { makeAuthority } from "../../../packages/core/test/certificates.ts";
-import { sweep } from "../../../scripts/test/rounds.ts";
+import { sweep } from "../../../packages/testing/src/rounds.ts";
 import { eventually, run, Workbench } from "./command.ts";
 import { say } from "./say.ts";
 

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { connect } from "@yarrow/core/client";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
-import { freePort } from "../../../scripts/test/free-port.ts";
+import { freePort } from "../../../packages/testing/src/free-port.ts";
 import { Workbench } from "./command.ts";
 import { say } from "./say.ts";
 import { openHocuspocus, openTab, serve, soon } from "./spaces-daemon.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import type { Browser } from "playwright-core";
 import { afterAll, afterEach, beforeAll, expect } from "vitest";
-import { launchBrowser } from "../../../scripts/browser.ts";
+import { launchBrowser } from "../../../packages/browsers/src/chromium.ts";
 import { run, Workbench } from "./command.ts";
 import type { Running } from "./command.ts";
 import { Tab } from "./playground-tab.ts";

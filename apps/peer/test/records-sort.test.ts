@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { LONG } from "../../../scripts/test/rounds.ts";
+import { LONG } from "../../../packages/testing/src/rounds.ts";
 import { run, Workbench } from "./command.ts";
 
 const bench = new Workbench();

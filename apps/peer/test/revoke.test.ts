@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createApplicationKey } from "../../../packages/core/src/auth/application-key.ts";
 import { signJwt, statusOf, syncedTab } from "../../../packages/core/test/integration/application.ts";
 import { until } from "../../../packages/core/test/peers.ts";
-import { LONG } from "../../../scripts/test/rounds.ts";
+import { LONG } from "../../../packages/testing/src/rounds.ts";
 import { LAYOUTS, duringPartition, startSite, userOf } from "./application-server.ts";
 import { Workbench, run } from "./command.ts";
 import { routesThatReveal } from "./deleted-word.ts";

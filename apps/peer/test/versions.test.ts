@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createPeer } from "@yarrow/core";
 import { expect, onTestFinished, test } from "vitest";
-import { LONG } from "../../../scripts/test/rounds.ts";
+import { LONG } from "../../../packages/testing/src/rounds.ts";
 import { say } from "./say.ts";
 
 test("[VER1] versions and authors on the command line", LONG, async () => {

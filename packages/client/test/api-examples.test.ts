@@ -4,7 +4,7 @@ import { runInThisContext } from "node:vm";
 import { expect, test } from "vitest";
 import { EXAMPLES } from "../../../scripts/docs/api-examples.ts";
 import { examplesOfManual } from "../../../scripts/examples.ts";
-import { sweep } from "../../../scripts/test/rounds.ts";
+import { sweep } from "../../testing/src/rounds.ts";
 import { useIndexedDb } from "../../core/test/indexed-db.ts";
 import { startPeer, temporaryFolder } from "../../core/test/peers.ts";
 import { startClient } from "./clients.ts";

@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { IndexeddbPersistence } from "y-indexeddb";
 import * as Y from "yjs";
-import { LONG, sweep } from "../../../scripts/test/rounds.ts";
+import { LONG, sweep } from "../../testing/src/rounds.ts";
 import type { Authorize } from "../../core/src/api/auth.ts";
 import type { Peer } from "../../core/src/api/peer.ts";
 import type { Deletion } from "../src/index.ts";

@@ -8,7 +8,7 @@ import { build } from "esbuild";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import * as Y from "yjs";
-import { launchBrowser } from "../../../scripts/browser.ts";
+import { launchBrowser } from "../../browsers/src/chromium.ts";
 import type { ClientDocument, ClientOptions } from "../src/index.ts";
 import type { Outbox } from "../src/outbox.ts";
 import { startPeer } from "../../core/test/peers.ts";

@@ -4,7 +4,7 @@ import { text } from "node:stream/consumers";
 import { runInThisContext } from "node:vm";
 import { describe, expect, test } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../scripts/test/rounds.ts";
+import { LONG } from "../../testing/src/rounds.ts";
 import { createApplicationKey } from "../../core/src/auth/application-key.ts";
 import { signToken } from "../../core/src/auth/sign-token.ts";
 import { authorizeByToken } from "../../core/src/auth/token-authorize.ts";

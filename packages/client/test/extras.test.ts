@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { LONG } from "../../../scripts/test/rounds.ts";
+import { LONG } from "../../testing/src/rounds.ts";
 import type { Authorize } from "../../core/src/api/auth.ts";
 import { ROUTES } from "../../core/src/http/route-list.ts";
 import { createFetch, sendOfflineEdits } from "../src/extras.ts";

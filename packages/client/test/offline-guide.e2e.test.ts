@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { launchBrowser } from "../../../scripts/browser.ts";
+import { launchBrowser } from "../../browsers/src/chromium.ts";
 import { idsOf } from "../../core/test/features/files/helpers.ts";
 import { startPeer } from "../../core/test/peers.ts";
 import { Wire, storedText } from "./clients.ts";

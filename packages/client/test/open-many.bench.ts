@@ -9,7 +9,7 @@ import { connect, createServer } from "node:net";
 import type { AddressInfo, Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { launchBrowser } from "../../../scripts/browser.ts";
+import { launchBrowser } from "../../browsers/src/chromium.ts";
 import type * as library from "../src/index.ts";
 import { createPeer } from "../../core/src/index.ts";
 import { bundleClient } from "./bundle.ts";

@@ -1,6 +1,6 @@
 /** The client's main scenarios in WebKitGTK, and the faults of storage that only WebKit has. */
 import { beforeAll, expect, it, onTestFinished } from "vitest";
-import { launchWebKit } from "../../../scripts/webkit.ts";
+import { launchWebKit } from "../../browsers/src/webkit.ts";
 import { idsOf } from "../../core/test/features/files/helpers.ts";
 import { startPeer, temporaryFolder } from "../../core/test/peers.ts";
 import { TRANSPORTS, Wire, storedText } from "./clients.ts";

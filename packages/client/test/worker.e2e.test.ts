@@ -1,6 +1,6 @@
 /** The client in a Web Worker of Chromium, which has neither `document` nor `Buffer`. */
 import { expect, it, onTestFinished } from "vitest";
-import { launchBrowser } from "../../../scripts/browser.ts";
+import { launchBrowser } from "../../browsers/src/chromium.ts";
 import { idsOf } from "../../core/test/features/files/helpers.ts";
 import { startPeer } from "../../core/test/peers.ts";
 import { storedText } from "./clients.ts";

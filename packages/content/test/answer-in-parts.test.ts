@@ -2,7 +2,7 @@
 import { WithheldUpdate, decodeStateVector } from "@yarrow/replica";
 import { expect, test } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../scripts/test/rounds.ts";
+import { LONG } from "../../testing/src/rounds.ts";
 import { divideUpdate } from "../../replica/src/document/updates/update-parts.ts";
 import { EDITORS, editApart, open } from "./conflicts/bindings.ts";
 

@@ -4,7 +4,7 @@
  */
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { rounds } from "../../../scripts/test/rounds.ts";
+import { rounds } from "../../testing/src/rounds.ts";
 import { createRandom } from "../../replica/test/document/random-edits.ts";
 import { comment, copyOf, read, write } from "./editor.ts";
 import { blockNote, classic, tiptap } from "./editors.ts";

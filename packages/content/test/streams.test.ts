@@ -1,7 +1,7 @@
 import { Transform } from "@tiptap/pm/transform";
 import { describe, expect, test } from "vitest";
 import * as Y from "yjs";
-import { seeds } from "../../../scripts/test/rounds.ts";
+import { seeds } from "../../testing/src/rounds.ts";
 import { Differences } from "../src/formats/markdown/markdown-differences.ts";
 import { parseMarkdown } from "../src/formats/markdown/markdown-parser.ts";
 import { toJson } from "../src/model/nodes.ts";

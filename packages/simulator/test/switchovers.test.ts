@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { LONG } from "../../../scripts/test/rounds.ts";
+import { LONG } from "../../testing/src/rounds.ts";
 import { PLANTED_BUGS } from "../src/planted/bugs.ts";
 import { runPlanted } from "../src/planted/run-planted.ts";
 import { simulateSwitchovers } from "../src/simulate-switchover.ts";

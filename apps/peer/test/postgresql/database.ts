@@ -10,7 +10,7 @@ import { join } from "node:path";
 import { HocuspocusProvider } from "@hocuspocus/provider";
 import { Pool } from "pg";
 import { afterAll, beforeAll, onTestFinished, vi } from "vitest";
-import { freePort } from "../../../../scripts/test/free-port.ts";
+import { freePort } from "../../../../packages/testing/src/free-port.ts";
 import { temporaryFolder } from "../../../../packages/core/test/peers.ts";
 
 export const USERS = ["ann", "bob", "cy"];

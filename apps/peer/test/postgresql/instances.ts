@@ -7,7 +7,7 @@ import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import { temporaryFolder } from "../../../../packages/core/test/peers.ts";
-import { freePort } from "../../../../scripts/test/free-port.ts";
+import { freePort } from "../../../../packages/testing/src/free-port.ts";
 import { databaseUrl, installGuide } from "./database.ts";
 
 /** Lets the test call the peer's methods. */

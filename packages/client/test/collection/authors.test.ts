@@ -1,7 +1,7 @@
 /** The authors of records that devices, tabs and the APIs write together. */
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG, seeds } from "../../../../scripts/test/rounds.ts";
+import { LONG, seeds } from "../../../testing/src/rounds.ts";
 import { randomOf } from "../../../content/test/stream-documents.ts";
 import { call, cut, edit, tab } from "../../../core/test/features/versions/helpers.ts";
 import { useIndexedDb } from "../../../core/test/indexed-db.ts";

@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import { json } from "node:stream/consumers";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { createApplicationKey } from "../../../core/src/auth/application-key.ts";
 import { signToken } from "../../../core/src/auth/sign-token.ts";
 import { authorizeByToken } from "../../../core/src/auth/token-authorize.ts";

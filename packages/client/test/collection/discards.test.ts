@@ -1,7 +1,7 @@
 /** Records that are discarded or deleted while a document has their patches. */
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { useIndexedDb } from "../../../core/test/indexed-db.ts";
 import { settle, startPeer, until } from "../../../core/test/peers.ts";
 import { mayBeSaved } from "../../src/collection/edits/attempts.ts";

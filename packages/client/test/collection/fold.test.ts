@@ -1,6 +1,6 @@
 /** Lists that are sorted without case and accents. */
 import { expect, it, onTestFinished, vi } from "vitest";
-import { LONG, seeds } from "../../../../scripts/test/rounds.ts";
+import { LONG, seeds } from "../../../testing/src/rounds.ts";
 import { Random } from "../../../core/test/faults/random.ts";
 import { get } from "../../../core/test/features/records/requests.ts";
 import { startPeer } from "../../../core/test/peers.ts";

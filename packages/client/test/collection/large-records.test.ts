@@ -1,7 +1,7 @@
 /** Records that stay loaded on the device, and whose fields the peer follows. */
 import { expect, it, vi } from "vitest";
 import * as Y from "yjs";
-import { seeds } from "../../../../scripts/test/rounds.ts";
+import { seeds } from "../../../testing/src/rounds.ts";
 import { settle, startPeer, until } from "../../../core/test/peers.ts";
 import { Layout } from "../../../replica/src/document/structs/layout.ts";
 import { PlainFields } from "../../../replica/src/document/edits/plain-fields.ts";

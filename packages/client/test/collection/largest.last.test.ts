@@ -1,6 +1,6 @@
 /** A collection at its limit. */
 import { expect, it } from "vitest";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { RECORDS_MAX } from "../../src/wire/collection-limits.ts";
 import { startPeer, until } from "../../../core/test/peers.ts";
 import { authorize, fill, loadPumps, openPumps, put, shown } from "./collections.ts";

@@ -1,6 +1,6 @@
 /** Several lists of one client, their order, and when they publish. */
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { useIndexedDb } from "../../../core/test/indexed-db.ts";
 import { startPeer, until } from "../../../core/test/peers.ts";
 import { collection } from "../../src/collection.ts";

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { restoreBackup } from "../../../core/src/backup/offline.ts";
 import { Wire } from "../clients.ts";
 import { useIndexedDb } from "../../../core/test/indexed-db.ts";

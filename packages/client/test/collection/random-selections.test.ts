@@ -1,7 +1,7 @@
 /** Devices with overlapping selections go offline, reload and move between cut-off peers. The seed fixes their actions. */
 import { setMaxListeners } from "node:events";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { LONG, seeds } from "../../../../scripts/test/rounds.ts";
+import { LONG, seeds } from "../../../testing/src/rounds.ts";
 import { randomOf } from "../../../content/test/stream-documents.ts";
 import { heal } from "../../../core/test/features/conflicts/outage.ts";
 import { useIndexedDb } from "../../../core/test/indexed-db.ts";

@@ -1,7 +1,7 @@
 /** Devices that hold the last copy of their records, at a peer of another cluster. */
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { restoreBackup, restorePast } from "../../../core/src/backup/offline.ts";
 import { startPeer, temporaryFolder } from "../../../core/test/peers.ts";
 import { useIndexedDb } from "../../../core/test/indexed-db.ts";

@@ -1,6 +1,6 @@
 /** Changes that a peer refuses. */
 import { expect, it, onTestFinished, vi } from "vitest";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { useIndexedDb } from "../../../core/test/indexed-db.ts";
 import { startPeer, until } from "../../../core/test/peers.ts";
 import { addFile, uploads } from "../../src/files.ts";

@@ -2,7 +2,7 @@
 import { IDBObjectStore } from "fake-indexeddb";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { useIndexedDb } from "../../../core/test/indexed-db.ts";
 import { settle, startPeer, until } from "../../../core/test/peers.ts";
 import { collection } from "../../src/collection.ts";

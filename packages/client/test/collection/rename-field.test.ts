@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { runInThisContext } from "node:vm";
 import { expect, test } from "vitest";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { cut, heal } from "../../../core/test/features/conflicts/outage.ts";
 import { settle, startLine, startPeer } from "../../../core/test/peers.ts";
 import { authorize, goOffline, put, stored } from "./collections.ts";

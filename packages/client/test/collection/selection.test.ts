@@ -1,7 +1,7 @@
 /** Collections with `where`, and what a device does without the names that it has not been sent. */
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { cut, heal } from "../../../core/test/features/conflicts/outage.ts";
 import { useIndexedDb } from "../../../core/test/indexed-db.ts";
 import { settle, startLine, startPeer, until } from "../../../core/test/peers.ts";

@@ -1,7 +1,7 @@
 /** What travels between a device and a peer: joined edits, short writes, differences, and the first sync. */
 import { describe, expect, it, vi } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { JSON_VALUES_MAX } from "../../../core/src/base/limits.ts";
 import { Wire } from "../clients.ts";
 import { useIndexedDb } from "../../../core/test/indexed-db.ts";

@@ -1,6 +1,6 @@
 /** Patches for records that the first sync has not brought yet. */
 import { expect, it, onTestFinished, vi } from "vitest";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { startPeer } from "../../../core/test/peers.ts";
 import { authorize, openPumps, put, shown, stored } from "./collections.ts";
 

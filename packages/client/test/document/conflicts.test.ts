@@ -1,6 +1,6 @@
 /** The client learns of the conflicts of its documents. */
 import { describe, expect, it } from "vitest";
-import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
+import { LONG, sweep } from "../../../testing/src/rounds.ts";
 import {
   PLAN,
   MARKDOWN,

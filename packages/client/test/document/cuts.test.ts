@@ -8,7 +8,7 @@ import * as prng from "lib0/prng";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import type { Peer } from "../../../core/src/api/peer.ts";
-import { LONG, seeds } from "../../../../scripts/test/rounds.ts";
+import { LONG, seeds } from "../../../testing/src/rounds.ts";
 import type { ClientDocument } from "../../src/index.ts";
 import { startPeer, until } from "../../../core/test/peers.ts";
 import { TRANSPORTS, Wire, startClient, storedText, textOf, useTransport } from "../clients.ts";

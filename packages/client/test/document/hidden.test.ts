@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import * as prng from "lib0/prng";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG, seeds } from "../../../../scripts/test/rounds.ts";
+import { LONG, seeds } from "../../../testing/src/rounds.ts";
 import { MARKDOWN, PLAN, edit, removeRoof, textsOf, typing } from "../../../core/test/features/conflicts/outage.ts";
 import { useIndexedDb } from "../../../core/test/indexed-db.ts";
 import { startPeer, until } from "../../../core/test/peers.ts";

@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { byName } from "../../../core/test/features/versions/helpers.ts";
 import { useIndexedDb } from "../../../core/test/indexed-db.ts";
 import { settle, startLine, startPeer, until } from "../../../core/test/peers.ts";

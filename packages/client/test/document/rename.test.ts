@@ -5,7 +5,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
-import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
+import { LONG, sweep } from "../../../testing/src/rounds.ts";
 import type { Authorize } from "../../../core/src/api/auth.ts";
 import type { ClientDocument, Rename } from "../../src/index.ts";
 import { RENAME_TRIES, TICK_MS } from "../../src/wire/limits.ts";

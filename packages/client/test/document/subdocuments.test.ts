@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
-import { sweep } from "../../../../scripts/test/rounds.ts";
+import { sweep } from "../../../testing/src/rounds.ts";
 import type { Authorize } from "../../../core/src/api/auth.ts";
 import type { Peer } from "../../../core/src/api/peer.ts";
 import type { Client, ClientDocument, ClientOptions } from "../../src/index.ts";

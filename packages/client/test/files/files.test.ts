@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { IDBObjectStore } from "fake-indexeddb";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { collection } from "../../src/collection.ts";
 import { addFile, fileUrl, uploads } from "../../src/files.ts";
 import { FILE_BYTES_MAX } from "../../../core/src/features/files/limits.ts";

@@ -1,6 +1,6 @@
 /** A file goes to the record that names it, also where that is not the document which the page has shown. */
 import { expect, it } from "vitest";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { cut, heal, split } from "../../../core/test/features/conflicts/outage.ts";
 import { idsOf } from "../../../core/test/features/files/helpers.ts";
 import { useIndexedDb } from "../../../core/test/indexed-db.ts";

@@ -1,7 +1,7 @@
 /** The client's files on lines that drop, behind proxies, and in browsers that lose or forbid storage. */
 import { randomBytes, randomUUID } from "node:crypto";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { collection } from "../../src/collection.ts";
 import { addFile, fileUrl, uploads } from "../../src/files.ts";
 import { outbox } from "../../src/outbox.ts";

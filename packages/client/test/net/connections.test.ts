@@ -8,7 +8,7 @@ import { promisify } from "node:util";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
-import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
+import { LONG, sweep } from "../../../testing/src/rounds.ts";
 import type { Authorize } from "../../../core/src/api/auth.ts";
 import { HttpSocket } from "../../src/extras.ts";
 import { HttpTransport } from "../../src/net/http-transport.ts";

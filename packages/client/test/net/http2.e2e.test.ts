@@ -6,7 +6,7 @@ import { request } from "node:http";
 import { createSecureServer } from "node:http2";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { launchBrowser } from "../../../../scripts/browser.ts";
+import { launchBrowser } from "../../../browsers/src/chromium.ts";
 import { startPeer, temporaryFolder } from "../../../core/test/peers.ts";
 import { authorize } from "../collection/collections.ts";
 import { bundle, serve } from "../site.ts";

@@ -1,6 +1,6 @@
 /** The slots for long polls, with Node's Web Locks and the globals of a page. */
 import { expect, it, onTestFinished, vi } from "vitest";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { startPeer, until } from "../../../core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
 import { Poller } from "../../src/net/long-poll.ts";

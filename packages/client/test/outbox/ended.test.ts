@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { cut, heal, split } from "../../../core/test/features/conflicts/outage.ts";
 import { append } from "../../../core/test/features/versions/helpers.ts";
 import { useIndexedDb } from "../../../core/test/indexed-db.ts";

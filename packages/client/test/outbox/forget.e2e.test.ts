@@ -1,6 +1,6 @@
 /** Removing a prefix in Chromium, where tabs are separate pages and deleting a database waits for its connections. */
 import { expect, it, onTestFinished } from "vitest";
-import { launchBrowser } from "../../../../scripts/browser.ts";
+import { launchBrowser } from "../../../browsers/src/chromium.ts";
 import { startPeer } from "../../../core/test/peers.ts";
 import { Wire } from "../clients.ts";
 import { authorize, put } from "../collection/collections.ts";

@@ -1,7 +1,7 @@
 /** Removing a prefix from a device. Each client is a tab, and all of the team's content has the word SECRET. */
 import { inspect } from "node:util";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { useIndexedDb } from "../../../core/test/indexed-db.ts";
 import { startPeer, until } from "../../../core/test/peers.ts";
 import { collection } from "../../src/collection.ts";

@@ -1,7 +1,7 @@
 /** The outbox against real peers. Another client with the same user stands for another tab, or for a reload. */
 import { randomUUID } from "node:crypto";
 import { expect, it, vi } from "vitest";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { collection } from "../../src/collection.ts";
 import { sendOfflineEdits } from "../../src/extras.ts";
 import { addFile, uploads } from "../../src/files.ts";

@@ -2,7 +2,7 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { IS_FULL_RUN, LONG, rounds } from "../../../../scripts/test/rounds.ts";
+import { IS_FULL_RUN, LONG, rounds } from "../../../testing/src/rounds.ts";
 
 /** Resolves to one line for each run, with the hash of its transcript. */
 function simulate(...flags): Promise<string[]> {

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
 import { describe, expect, it, vi } from "vitest";
-import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
+import { LONG, sweep } from "../../../testing/src/rounds.ts";
 import { idsOf } from "../../../core/test/features/files/helpers.ts";
 import { startPeer, until } from "../../../core/test/peers.ts";
 import { collection } from "../../src/collection.ts";

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import * as fc from "fast-check";
 import { expect, it, onTestFinished } from "vitest";
-import { seeds } from "../../../../scripts/test/rounds.ts";
+import { seeds } from "../../../testing/src/rounds.ts";
 import { startPeer, until } from "../../../core/test/peers.ts";
 import { outbox } from "../../src/outbox.ts";
 import { Wire, startClient, storedText } from "../clients.ts";

@@ -8,7 +8,7 @@ import { IDBFactory } from "fake-indexeddb";
 import { describe, expect, it } from "vitest";
 import { isSince, readStored, releasesWith, unpackStored } from "../../../core/test/releases/stored.ts";
 import { loadIndexedDb } from "../../../../scripts/stored-data/indexed-db.mjs";
-import { sweep } from "../../../../scripts/test/rounds.ts";
+import { sweep } from "../../../testing/src/rounds.ts";
 import { settle, startPeer, temporaryFolder, until } from "../../../core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
 import { outbox } from "../../src/outbox.ts";

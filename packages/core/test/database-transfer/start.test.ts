@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import Database from "better-sqlite3";
 import { expect, it } from "vitest";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { awaitedBy, namesAt, put, statusOf } from "../deploys/instances.ts";
 import { cut } from "../features/conflicts/outage.ts";
 import { settle as settlePeers, temporaryFolder, until } from "../peers.ts";

@@ -4,7 +4,7 @@
  */
 import { randomUUID } from "node:crypto";
 import { expect, it } from "vitest";
-import { IS_FULL_RUN, LONG } from "../../../../scripts/test/rounds.ts";
+import { IS_FULL_RUN, LONG } from "../../../testing/src/rounds.ts";
 import { sendOfflineEdits } from "../../../client/src/extras.ts";
 import { Wire, keptTexts, startClient, storedText, textOf } from "../../../client/test/clients.ts";
 import { useIndexedDb } from "../indexed-db.ts";

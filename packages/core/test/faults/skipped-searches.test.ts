@@ -1,6 +1,6 @@
 /** Patches at all sites, for which most searches are skipped. `TEST_SEEDS` selects the seeds. */
 import { afterEach, expect, it, vi } from "vitest";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { Catalog } from "../../../replica/src/catalog/catalog.ts";
 import { settle } from "../peers.ts";
 import { Run } from "./run.ts";

@@ -5,7 +5,7 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import { decodeToken } from "@yarrow/replica";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { StoreFullError } from "../../../replica/src/store.ts";
 import { encodeToken } from "../../../replica/src/lag/token.ts";
 import { connectUrl } from "../../src/http/control-client.ts";

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { build } from "esbuild";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { launchBrowser } from "../../../../scripts/browser.ts";
+import { launchBrowser } from "../../../browsers/src/chromium.ts";
 import { findExamples } from "../../../../scripts/examples.ts";
 import { startPeer } from "../peers.ts";
 

@@ -3,7 +3,7 @@ import { LINK_FRAME_BYTES_MAX, encodeFrame, encodeMessage } from "@yarrow/protoc
 import type { ClusterId, Hello, ProcessId, YarrowErrorCode } from "@yarrow/protocol";
 import type { Fact } from "@yarrow/replica";
 import { beforeAll, describe, expect, it } from "vitest";
-import { LONG, seeds } from "../../../../scripts/test/rounds.ts";
+import { LONG, seeds } from "../../../testing/src/rounds.ts";
 import { createRandom } from "../../../replica/test/document/random-edits.ts";
 import { LINK_SOCKET_FRAME_BYTES_MAX } from "../../src/base/limits.ts";
 import type { Peer } from "../../src/api/peer.ts";

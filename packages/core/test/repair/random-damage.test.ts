@@ -2,7 +2,7 @@
 import fs from "node:fs";
 import { create, uint32, uint8Array } from "lib0/prng";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { seeds } from "../../../../scripts/test/rounds.ts";
+import { seeds } from "../../../testing/src/rounds.ts";
 import { repairFolder } from "../../src/repair/repair-folder.ts";
 import { hasLost } from "../../src/repair/repair-record.ts";
 import { rootsEqual, startPeer, until } from "../peers.ts";

@@ -3,7 +3,7 @@ import { readdirSync } from "node:fs";
 import { DOCUMENT_BYTES_MAX } from "@yarrow/protocol";
 import { beforeAll, describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG, seeds, sweep } from "../../../../scripts/test/rounds.ts";
+import { LONG, seeds, sweep } from "../../../testing/src/rounds.ts";
 import { SESSION_FRAME_BYTES_MAX } from "../../src/base/limits.ts";
 import type { Peer } from "../../src/api/peer.ts";
 import { createRandom } from "../../../replica/test/document/random-edits.ts";

@@ -6,7 +6,7 @@ import { seenMarks } from "@yarrow/replica";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
-import { LONG, sweep } from "../../../../scripts/test/rounds.ts";
+import { LONG, sweep } from "../../../testing/src/rounds.ts";
 import { VERSIONS_MAX } from "../../src/base/limits.ts";
 import {
   TRANSPORTS,

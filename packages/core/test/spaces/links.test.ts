@@ -2,7 +2,7 @@
 import fs from "node:fs";
 import { join } from "node:path";
 import { expect, it, vi } from "vitest";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { spaceFolder } from "../../src/scopes/space-name.ts";
 import { Owner } from "../../src/members/owner.ts";
 import { RawClient, varUint } from "../raw-clients.ts";

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { edited } from "../../../content/test/conflicts/sites.ts";
 import { endingMarks } from "../../../replica/src/document/fences/fence-marks.ts";
 import { ROUTES } from "../../src/http/route-list.ts";

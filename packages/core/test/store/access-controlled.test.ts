@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import Database from "better-sqlite3";
 import { expect, it } from "vitest";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { restoreBackup, restorePast } from "../../src/index.ts";
 import { startPeer, temporaryFolder } from "../peers.ts";
 

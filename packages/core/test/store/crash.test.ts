@@ -5,7 +5,7 @@ import path from "node:path";
 import { createInterface } from "node:readline";
 import Database from "better-sqlite3";
 import { expect, test } from "vitest";
-import { LONG, rounds } from "../../../../scripts/test/rounds.ts";
+import { LONG, rounds } from "../../../testing/src/rounds.ts";
 import {
   append,
   plain,

@@ -4,7 +4,7 @@ import Database from "better-sqlite3";
 import { expect, test } from "vitest";
 import type { Store } from "@yarrow/replica";
 import { MemoryStore } from "@yarrow/replica/memory";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { append, plain, putDocument, readEverything, segment } from "../../../replica/test/store-samples.ts";
 import { readFacts } from "../../src/backup/read-database.ts";
 import { ReplicaSource } from "../../src/store/connections/snapshots.ts";

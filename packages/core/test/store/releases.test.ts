@@ -4,7 +4,7 @@ import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { isSince, releasesWith, unpackStored } from "../releases/stored.ts";
 import { PREVIOUS } from "../../../../scripts/compare/corrections.ts";
-import { sweep } from "../../../../scripts/test/rounds.ts";
+import { sweep } from "../../../testing/src/rounds.ts";
 import { restoreBackup } from "../../src/index.ts";
 import { startPeer, temporaryFolder } from "../peers.ts";
 

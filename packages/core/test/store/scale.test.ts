@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import type { NodePath } from "@yarrow/protocol";
 import { append, bytes, keyOf } from "../../../replica/test/store-samples.ts";
 import { openSqliteStore } from "../../src/store/open-store.ts";

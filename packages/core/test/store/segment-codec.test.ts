@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { LogSegment } from "@yarrow/replica";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { plain } from "../../../replica/test/store-samples.ts";
 import { decodeSegments, encodeSegments } from "../../src/store/tables/segment-codec.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { toHex, type ClusterId, type DocumentKey } from "@yarrow/protocol";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { fenceDigest } from "../../src/document/fences/fence.ts";
 import {
   addDeletes,

@@ -1,6 +1,6 @@
 /** The limit on a document is on what it holds, not on what is stored of it. */
 import { describe, expect, it } from "vitest";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { Cluster, Editor, textOf } from "./cluster.ts";
 import type { Peer } from "./cluster.ts";
 

@@ -1,6 +1,6 @@
 /** The order in which peers catch up after an outage. All times are simulated. */
 import { expect, it } from "vitest";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import { PIECE_PREFIX, isPieceName } from "../../src/document/names/reserved-names.ts";
 import { Cluster, Editor } from "./cluster.ts";
 

@@ -1,6 +1,6 @@
 /** What an office knows of its sites: which are away, and what each reports. */
 import { describe, expect, it } from "vitest";
-import { LONG } from "../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../testing/src/rounds.ts";
 import type { Neighbour } from "../../src/index.ts";
 import { findReplaced } from "../../src/sites/replacement.ts";
 import { Cluster, peerIdOf } from "./cluster.ts";

@@ -49,7 +49,7 @@ export async function startDevice(profile: string, script: string): Promise<Devi
     response.setHeader("content-type", `${type}; charset=utf-8`).end(body);
   });
   await once(site.listen(0, "127.0.0.1"), "listening");
-  const { executablePath, env } = await (await helpersOf("scripts/browser.ts")).findBrowser(process.env);
+  const { executablePath, env } = await (await helpersOf("packages/browsers/src/chromium.ts")).findBrowser(process.env);
   const launch = { executablePath, env: { ...process.env, ...env }, args: ["--disable-gpu"] };
   return {
     visit: async (settings, expected) => {

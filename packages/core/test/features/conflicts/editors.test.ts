@@ -1,6 +1,6 @@
 /** The merges of `editors.test.ts` in the content package that an editor repairs, on real peers. */
 import { expect, it } from "vitest";
-import { LONG, rounds } from "../../../../../scripts/test/rounds.ts";
+import { LONG, rounds } from "../../../../testing/src/rounds.ts";
 import { EDITORS, editApart, open, wordsIn } from "../../../../content/test/conflicts/bindings.ts";
 import { cut, heal, split, textsOf } from "./outage.ts";
 

@@ -1,7 +1,7 @@
 /** The Yjs client ids that a peer writes under: their size, their number, and retries. */
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../../testing/src/rounds.ts";
 import { editRoot } from "../../../../content/src/convert.ts";
 import { recordEdit } from "../../../../content/src/record-edit.ts";
 import { OlderPeers } from "../../../src/documents/older-peers.ts";

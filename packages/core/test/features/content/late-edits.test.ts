@@ -2,7 +2,7 @@
 import { encodeIdSet } from "../../../../content/src/model/id-sets.ts";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../../testing/src/rounds.ts";
 import { LateEdits } from "../../../src/features/content/late-edits.ts";
 import { openCaches } from "../../caches.ts";
 import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../../peers.ts";

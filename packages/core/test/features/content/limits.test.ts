@@ -4,7 +4,7 @@ import { request } from "node:http";
 import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { describe, expect, it } from "vitest";
-import { LONG } from "../../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../../testing/src/rounds.ts";
 import { CONTENT_BYTES_MAX } from "../../../../content/src/limits.ts";
 import { LARGE_SOURCE_CHARACTERS } from "../../../src/features/content/limits.ts";
 import { SharedWorkers } from "../../../src/engine/shared-workers.ts";

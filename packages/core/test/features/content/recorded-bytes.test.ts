@@ -10,7 +10,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../../testing/src/rounds.ts";
 import { createRandom } from "../../../../replica/test/document/random-edits.ts";
 import { OlderPeers } from "../../../src/documents/older-peers.ts";
 import { startSharedPeer } from "../../peers.ts";

@@ -1,7 +1,7 @@
 /** Content over HTTP and in the embedding API, on real peers. */
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../../testing/src/rounds.ts";
 import { TASKS } from "../../../src/features/content/content-jobs.ts";
 import { askPeer } from "../../ask.ts";
 import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../../peers.ts";

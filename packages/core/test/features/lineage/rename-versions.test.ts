@@ -1,6 +1,6 @@
 /** Versions and authors across renames. */
 import { expect, it } from "vitest";
-import { LONG } from "../../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../../testing/src/rounds.ts";
 import { startLine, startPeer } from "../../peers.ts";
 import { append, cut, synced, textOf } from "../versions/helpers.ts";
 

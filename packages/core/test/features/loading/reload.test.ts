@@ -1,7 +1,7 @@
 import { HocuspocusProvider } from "@hocuspocus/provider";
 import { describe, expect, onTestFinished, test } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../../scripts/test/rounds.ts";
+import { LONG } from "../../../../testing/src/rounds.ts";
 import { applySharedPatch } from "../../../../content/src/shared-patch.ts";
 import { loadByUrl } from "../../../src/features/loading/load-by-url.ts";
 import { rootsEqual, settle, startLine, startPeer, temporaryFolder, until } from "../../peers.ts";

@@ -1,8 +1,8 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { LONG } from "./rounds.ts";
-import { findBrowser, launchBrowser } from "../browser.ts";
+import { LONG } from "../../testing/src/rounds.ts";
+import { findBrowser, launchBrowser } from "../src/chromium.ts";
 
 test("a browser starts, shows a page from loopback and runs its script", LONG, async () => {
   const server = createServer((_request, response) => {

@@ -63,7 +63,7 @@ export async function findBrowser(env: NodeJS.ProcessEnv): Promise<BrowserFound>
 async function unpack(): Promise<BrowserFound> {
   const packaged = dirname(dirname(fileURLToPath(import.meta.resolve("@sparticuz/chromium"))));
   const { version } = JSON.parse(await readFile(join(packaged, "package.json"), "utf8")) as { version: string };
-  const cache = fileURLToPath(new URL("../node_modules/.cache/yarrow/", import.meta.url));
+  const cache = fileURLToPath(new URL("../../../node_modules/.cache/yarrow/", import.meta.url));
   const home = join(cache, `chromium-${version}`);
   if (!existsSync(home)) {
     await mkdir(cache, { recursive: true });
