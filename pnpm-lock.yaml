@@ -281,7 +281,7 @@ importers:
         specifier: 0.28.2
         version: 0.28.2
 
-  apps/notes:
+  apps/examples/notes:
     dependencies:
       '@fontsource-variable/instrument-sans':
         specifier: 5.3.0
@@ -312,10 +312,10 @@ importers:
         version: 3.3.1(prosemirror-model@1.25.13)(prosemirror-state@1.4.4)(prosemirror-view@1.44.4)(y-protocols@1.0.7(yjs@13.6.33))(yjs@13.6.33)
       '@yarrow/client':
         specifier: workspace:*
-        version: link:../../packages/client
+        version: link:../../../packages/client
       '@yarrow/core':
-        specifier: workspace:../../packages/core
-        version: link:../../packages/core
+        specifier: workspace:../../../packages/core
+        version: link:../../../packages/core
       cookie-session:
         specifier: 2.1.1
         version: 2.1.1(supports-color@7.2.0)
@@ -357,8 +357,8 @@ importers:
         specifier: 19.3.0
         version: 19.3.0(@types/react@19.3.4)
       '@yarrow/peer':
-        specifier: workspace:../peer
-        version: link:../peer
+        specifier: workspace:../../peer
+        version: link:../../peer
       esbuild:
         specifier: 0.28.2
         version: 0.28.2

@@ -4,6 +4,7 @@ pmOnFail: ignore
 packages:
   - packages/*
   - apps/*
+  - apps/examples/notes
   - "!apps/native"
   - "!apps/site"
   - scripts

@@ -6,7 +6,11 @@ import type { TestProjectInlineConfiguration } from "vitest/config";
 import { BaseSequencer } from "vitest/node";
 import type { TestSpecification } from "vitest/node";
 
-const named = (pattern: string): string[] => [`{packages,apps}/*/test/**/${pattern}`, `scripts/test/**/${pattern}`];
+const named = (pattern: string): string[] => [
+  `{packages,apps}/*/test/**/${pattern}`,
+  `apps/examples/notes/test/**/${pattern}`,
+  `scripts/test/**/${pattern}`,
+];
 
 /** Files that start browsers, applications, benchmarks or many processes. */
 const END_TO_END = named("*.e2e.test.ts");

@@ -133,9 +133,10 @@ export function visit(node: Node, see: (node: Node, parent: Node | undefined, ke
   descend(node, undefined, "");
 }
 
-/** The package that a path belongs to; undefined for the root's own files. */
+/** The innermost package that a path belongs to; undefined for the root's own files. */
 export function packageOf(workspace: Workspace, path: string): Package | undefined {
-  return workspace.packages.find(({ folder }) => path.startsWith(`${folder}/`));
+  const around = workspace.packages.filter(({ folder }) => path.startsWith(`${folder}/`));
+  return around.toSorted((outer, inner) => outer.folder.length - inner.folder.length).at(-1);
 }
 
 function walk(root: string, folder: string): string[] {
@@ -150,7 +151,7 @@ function walk(root: string, folder: string): string[] {
 function readPackages(files: ReadonlyMap<string, string>): Package[] {
   const packages: Package[] = [];
   for (const [path, text] of files) {
-    const folder = /^((?:packages|apps)\/[^/]+)\/package\.json$/.exec(path)?.[1];
+    const folder = /^((?:packages|apps|apps\/examples|apps\/acceptance)\/[^/]+)\/package\.json$/.exec(path)?.[1];
     if (folder === undefined) continue;
     const manifest = JSON.parse(text) as Manifest;
     packages.push({ name: manifest.name.replace("@yarrow/", ""), folder, manifest });

@@ -12,7 +12,7 @@ const scratch = mkdtempSync(join(tmpdir(), "yarrow-examples-"));
 afterAll(() => rmSync(scratch, { recursive: true }));
 
 // Node and the compiler look for a package in every folder above a file, so the examples find those of both projects.
-symlinkSync(join(root, "apps/notes/node_modules"), join(scratch, "node_modules"));
+symlinkSync(join(root, "apps/examples/notes/node_modules"), join(scratch, "node_modules"));
 const folder = join(scratch, "core");
 mkdirSync(folder);
 symlinkSync(join(root, "packages/core/node_modules"), join(folder, "node_modules"));

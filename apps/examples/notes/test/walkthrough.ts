@@ -5,10 +5,10 @@ import { mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
-import { freePort } from "../../../packages/testing/src/free-port.ts";
-import { installedProject, readerEnvironment } from "../../../scripts/test/reader-project.ts";
+import { freePort } from "../../../../packages/testing/src/free-port.ts";
+import { installedProject, readerEnvironment } from "../../../../scripts/test/reader-project.ts";
 
-export const read = (path: string) => readFileSync(join(import.meta.dirname, "../../..", path), "utf8");
+export const read = (path: string) => readFileSync(join(import.meta.dirname, "../../../..", path), "utf8");
 export const soon = <T>(look: () => T) => expect.poll(look, { interval: 100 });
 
 export function blocks(page: string) {
