@@ -149,6 +149,45 @@ importers:
         specifier: 7.0.2
         version: 7.0.2
 
+  apps/acceptance:
+    devDependencies:
+      '@opentelemetry/api':
+        specifier: 1.10.0
+        version: 1.10.0
+      '@opentelemetry/sdk-trace':
+        specifier: 3.1.2
+        version: 3.1.2(@opentelemetry/api@1.10.0)
+      '@yarrow/core':
+        specifier: workspace:../../packages/core
+        version: link:../../packages/core
+      fake-indexeddb:
+        specifier: 6.2.9
+        version: 6.2.9
+      lib0:
+        specifier: 'catalog:'
+        version: 0.2.120
+      pino:
+        specifier: 'catalog:'
+        version: 10.4.0
+      prom-client:
+        specifier: 'catalog:'
+        version: 15.1.3
+      ws:
+        specifier: 'catalog:'
+        version: 8.23.4
+      y-protocols:
+        specifier: 'catalog:'
+        version: 1.0.7(yjs@13.6.33)
+      y-websocket:
+        specifier: 'catalog:'
+        version: 3.1.0(yjs@13.6.33)
+      yaml:
+        specifier: 'catalog:'
+        version: 2.9.1
+      yjs:
+        specifier: 'catalog:'
+        version: 13.6.33
+
   apps/bench:
     dependencies:
       '@hocuspocus/provider':
@@ -384,12 +423,6 @@ importers:
       '@hocuspocus/server':
         specifier: 4.8.0
         version: 4.8.0(y-protocols@1.0.7(yjs@13.6.33))(yjs@13.6.33)
-      '@opentelemetry/api':
-        specifier: 1.10.0
-        version: 1.10.0
-      '@opentelemetry/sdk-trace':
-        specifier: 3.1.2
-        version: 3.1.2(@opentelemetry/api@1.10.0)
       '@types/ws':
         specifier: 'catalog:'
         version: 8.18.2

@@ -5,7 +5,6 @@ packages:
   - packages/*
   - apps/*
   - apps/examples/notes
-  - "!apps/native"
   - "!apps/site"
   - scripts
 allowBuilds:

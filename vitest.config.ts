@@ -8,6 +8,7 @@ import type { TestSpecification } from "vitest/node";
 
 const named = (pattern: string): string[] => [
   `{packages,apps}/*/test/**/${pattern}`,
+  `apps/acceptance/{install,manual,native/test,releases}/**/${pattern}`,
   `apps/examples/notes/test/**/${pattern}`,
   `scripts/test/**/${pattern}`,
 ];
@@ -32,7 +33,7 @@ const PYTHON =
 const POSTGRES = process.env["YARROW_TEST_POSTGRES"] === undefined ? ["apps/peer/test/postgresql/*.e2e.test.ts"] : [];
 
 /** The test behind a real nginx, likewise. */
-const NGINX = process.env["YARROW_TEST_NGINX"] === undefined ? ["apps/peer/test/nginx.e2e.test.ts"] : [];
+const NGINX = process.env["YARROW_TEST_NGINX"] === undefined ? ["apps/acceptance/manual/nginx.e2e.test.ts"] : [];
 
 /** The tests in WebKit, likewise. */
 const WEBKIT = process.env["YARROW_TEST_WEBKIT"] === undefined ? ["packages/client/test/webkit.e2e.test.ts"] : [];
@@ -61,7 +62,10 @@ const DEPLOY: TestProjectInlineConfiguration = {
  * The folders whose files start first, in this order. The fault tests run longest, and would otherwise end alone on one
  * core. The archive, deployment and process tests mostly wait, and other tests can use that time.
  */
-const EARLY = [/\/test\/faults\//, /\/test\/archive\/|\/deploy\/test\/|\/(bench|peer|simulator)\/test\//];
+const EARLY = [
+  /\/test\/faults\//,
+  /\/test\/archive\/|\/deploy\/test\/|\/acceptance\/|\/(bench|peer|simulator)\/test\//,
+];
 
 /** Without cached timings Vitest sorts files by size, and some of the smallest files run longest. */
 class EarlyFoldersFirst extends BaseSequencer {

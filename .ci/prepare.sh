@@ -120,7 +120,7 @@ install_chromium() {
   export CHROMIUM_PATH=${CHROMIUM_PATH:-/usr/bin/chromium}
 }
 
-# Installs Wine and Windows' Node.js, with which scripts/packages.ts then runs the smoke test.
+# Installs Wine and Windows' Node.js, with which apps/acceptance/install/packages.ts then runs the smoke test.
 install_windows_node() {
   export YARROW_TEST_WINDOWS_NODE=$TOOLS/windows-node/node.exe
   install_debian wine wine

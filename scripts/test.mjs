@@ -70,11 +70,11 @@ const pack = {
   env: { YARROW_BUILT: "1" },
 };
 const stepsOfPackage = [
-  { name: "packages", command: "node", args: ["scripts/packages.ts", packed, packedClient] },
+  { name: "packages", command: "node", args: ["apps/acceptance/install/packages.ts", packed, packedClient] },
   {
     name: "previous release",
     command: "node",
-    args: ["scripts/compare.ts", "previous", packed],
+    args: ["apps/acceptance/releases/compare.ts", "previous", packed],
     judge: (verdict, output) => (verdict.ok ? { ok: true, note: output.trimEnd().split("\n").at(-1) } : verdict),
   },
 ];

@@ -59,5 +59,5 @@ jobs:
           node-version: 24
       # Packing here also tests the build on this system.
       - run: npm pack
-      - run: node scripts/smoke.ts yarrow-core-*.tgz
+      - run: node apps/acceptance/install/smoke.ts yarrow-core-*.tgz
         shell: bash

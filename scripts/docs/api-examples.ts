@@ -1,6 +1,6 @@
 /**
- * The examples of the API reference, by the title of their section. `apps/peer/test/manual-examples.e2e.test.ts`
- * type-checks them, and `packages/client/test/api-examples.test.ts` runs them with a `peer` and a `client`. The comment
+ * The examples of the API reference, by the title of their section. `apps/acceptance/manual/manual-examples.e2e.test.ts`
+ * type-checks them, and `apps/acceptance/manual/api-examples.test.ts` runs them with a `peer` and a `client`. The comment
  * after a `console.log` is the value that it must print.
  */
 export const EXAMPLES: Readonly<Record<string, string>> = {

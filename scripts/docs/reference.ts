@@ -24,7 +24,9 @@ export async function referencePages(workspace: Workspace): Promise<ReadonlyMap<
   const byPath = new Map<string, string>(
     Object.entries(pages).map(([name, text]) => [`docs/reference/${name}.md`, text]),
   );
-  return byPath.set("apps/peer/test/exports.md", exportsReport(workspace)).set("llms.txt", llmsText(workspace));
+  return byPath
+    .set("apps/acceptance/releases/exports/exports.md", exportsReport(workspace))
+    .set("llms.txt", llmsText(workspace));
 }
 
 /** The house rule that generated pages are up to date. It is not in `tidy/rules.ts` because it is asynchronous. */

@@ -367,6 +367,7 @@ test("the rules read this repository, and find its packages", () => {
   const workspace = readWorkspace(fileURLToPath(new URL("../..", import.meta.url)));
   const names = workspace.packages.map(({ name }) => name).toSorted();
   expect(names).toEqual([
+    "acceptance",
     "bench",
     "browsers",
     "client",

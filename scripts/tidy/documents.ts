@@ -108,5 +108,5 @@ function rootName(callee: Node): string {
 }
 
 function isTest({ path }: Module): boolean {
-  return /^(?:packages|apps)\/[^/]+\/(?:deploy\/|notes\/)?test\//.test(path);
+  return /^(?:packages|apps)\/[^/]+\/(?:deploy\/|notes\/)?test\/|^apps\/acceptance\//.test(path);
 }

@@ -38,6 +38,7 @@ const LAYERS: readonly Layer[] = [
   { name: "console", below: ["protocol", "core", "ui"] },
   // It shows that stock providers are enough.
   { name: "playground", below: ["ui"] },
+  { name: "acceptance", below: ["protocol", "client", "core", "peer", "notes", "scripts"] },
   { name: "native", below: ["client", "core"] },
   { name: "site", below: [] },
 ];

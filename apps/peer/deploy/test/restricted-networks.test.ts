@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { Network } from "../../../bench/src/workloads/links/namespaces.ts";
-import { followGuide } from "../../test/guide.ts";
+import { followGuide } from "../../../acceptance/manual/guide.ts";
 
 function createNetwork(): Network {
   const network = new Network();

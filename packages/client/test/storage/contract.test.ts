@@ -1,4 +1,4 @@
-/** The contract of the back ends. `apps/native` also runs it on SQLCipher. */
+/** The contract of the back ends. `apps/acceptance/native` also runs it on SQLCipher. */
 import { describe } from "vitest";
 import { useIndexedDb } from "../../../core/test/indexed-db.ts";
 import { BACKENDS } from "./backends.ts";

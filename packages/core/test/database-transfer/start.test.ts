@@ -6,7 +6,7 @@ import { LONG } from "../../../testing/src/rounds.ts";
 import { awaitedBy, namesAt, put, statusOf } from "../deploys/instances.ts";
 import { cut } from "../features/conflicts/outage.ts";
 import { settle as settlePeers, temporaryFolder, until } from "../peers.ts";
-import { releasesWith, unpackStored } from "../releases/stored.ts";
+import { releasesWith, unpackStored } from "../../../../apps/acceptance/releases/stored-data/stored.ts";
 import { atStage, filesWith, hasStaging, outcomeOf, startGiver, startReceiver } from "./transfers.ts";
 
 const MARKDOWN = { format: "markdown" };

@@ -1,0 +1,80 @@
+/**
+ * End-to-end test of the published package: packs it, inspects it, installs it into empty folders and uses it there.
+ *
+ * By default it tries the two install methods that differ most. `--everywhere` tries every documented package manager.
+ * With the paths of the packed core and client, it tests those instead of packing.
+ */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
+import { useFromCommonJs } from "./packages/commonjs.ts";
+import { useInFrontEnd } from "./packages/front-end.ts";
+import { HOSTS, installHosts } from "./packages/hosts.ts";
+import { inspect } from "./packages/inspect.ts";
+import { INSTALL_METHODS, checkTypes, commit, installAndUse, pack } from "./packages/install.ts";
+import { run } from "../../../packages/testing/src/run.ts";
+import { smokeTest } from "./smoke/smoke-test.ts";
+
+/** The oldest supported release and the newest, as versions of the npm package `node`. */
+const OTHER_NODES = ["22.14.0", "latest"];
+
+const everywhere = process.argv.includes("--everywhere");
+const [given, givenClient] = process.argv.filter((arg) => arg.endsWith(".tgz"));
+const windowsNode = process.env["YARROW_TEST_WINDOWS_NODE"];
+const folder = mkdtempSync(join(tmpdir(), "yarrow-package-"));
+try {
+  const sources = { file: given === undefined ? pack(folder) : Promise.resolve(resolve(given)), git: commit(folder) };
+  const installs = INSTALL_METHODS.filter(({ always }) => always || everywhere).map(async (method) => {
+    const consumer = join(folder, method.name.replaceAll(/\W+/g, "-"));
+    await report(
+      method.name,
+      sources[method.from].then((address) => installAndUse(method, consumer, address)),
+    );
+    if (method === INSTALL_METHODS[0]) await report("type declarations", checkTypes(consumer));
+  });
+  const commonJs = sources.file.then((tarball) => useFromCommonJs(join(folder, "commonjs"), tarball));
+  // Both packages write the client's build, so one is packed after the other.
+  const client = sources.file.then(() =>
+    givenClient === undefined ? pack(folder, "packages/client") : resolve(givenClient),
+  );
+  // Run concurrently, because each install mostly waits for the registry.
+  await Promise.all([
+    report("tarball contents", sources.file.then(inspect)),
+    report("CommonJS and Jest", commonJs),
+    report(
+      "the client with Vite, Vue and Svelte",
+      client.then((tarball) => useInFrontEnd(join(folder, "front-end"), tarball)),
+    ),
+    report(
+      windowsNode === undefined ? "the smoke test" : "the smoke test under Wine",
+      sources.file.then((tarball) => smokeTest(join(folder, "smoke"), tarball, windowsNode)),
+    ),
+    ...installs,
+    useInHosts(sources.file),
+  ]);
+} finally {
+  rmSync(folder, { recursive: true, force: true });
+}
+
+/** These need the processor more than the registry, so they run one at a time. */
+async function useInHosts(packed: Promise<string>): Promise<void> {
+  const installed = packed.then((tarball) => installHosts(join(folder, "hosts"), tarball));
+  for (const [name, use] of Object.entries(HOSTS)) await report(name, installed.then(use));
+  for (const version of OTHER_NODES) {
+    const node = ["npx", "-y", `--package=node@${version}`, "--", "node", "--experimental-strip-types"];
+    const tested = packed.then((tarball) =>
+      run(["env", "-u", "YARROW_TEST_WINDOWS_NODE", ...node, join(import.meta.dirname, "smoke.ts"), tarball], folder),
+    );
+    await report(`the smoke test on Node.js ${version}`, tested);
+  }
+}
+
+async function report(what: string, work: Promise<unknown>): Promise<void> {
+  try {
+    await work;
+    console.log(`✓ ${what}`);
+  } catch (error) {
+    process.exitCode = 1;
+    console.log(`✗ ${what}\n${String(error).trimEnd().replaceAll(/^/gm, "    ")}`);
+  }
+}

@@ -1,0 +1,72 @@
+/** Follows docs/guides/shop.md in bash and Chromium, with the packed files. Only the ports differ. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { launchBrowser } from "../../../packages/browsers/src/chromium.ts";
+import { visit } from "../../examples/notes/test/visitor.ts";
+import { blocks, install, read, soon, startShell, withFreePorts } from "./walkthrough.ts";
+
+test("the tutorial's till lists open orders, shows a refusal, and sells during an outage", async () => {
+  const [installation, ...steps] = blocks(
+    await withFreePorts(read("docs/guides/shop.md"), ["3000", "4321", "4322", "9464"]),
+  );
+  const [cut, reconnect] = steps.splice(-2);
+  const folder = await install(installation.code);
+  const shell = startShell(folder);
+  for (const { file, code } of steps) {
+    if (file) writeFileSync(join(folder, file), code);
+    else await shell.run(code);
+  }
+  const browser = await launchBrowser();
+  onTestFinished(() => browser.close());
+  const open = async (printed) => {
+    const [url] = printed.exec(shell.output());
+    await soon(async () => (await fetch(url)).status).toBe(200);
+    const visitor = await visit(browser, url);
+    onTestFinished(() => visitor.close());
+    return visitor;
+  };
+
+  const { page: till, errors } = await open(/(?<=Open )http\S+/);
+  const row = (article) => till.locator("li", { hasText: article });
+  const expectPrice = (article, price) => soon(() => row(article).innerText()).toContain(`: ${price} `);
+  const changePrice = async (article, price) => {
+    till.once("dialog", (dialog) => void dialog.accept(price));
+    await row(article).getByText("Change price").click();
+    await expectPrice(article, price);
+  };
+  const order = async (article, price) => {
+    await till.getByPlaceholder("Article").fill(article);
+    await till.getByPlaceholder("Price").fill(price);
+    await till.keyboard.press("Enter");
+    await row(article).waitFor();
+  };
+  const saved = () => soon(() => till.innerText("#status")).toBe("Saved (connected)");
+  await row("Cake").waitFor();
+  await order("Tea", "0");
+  await soon(() => row("Tea").innerText()).toContain("The price must be above zero");
+  await changePrice("Tea", "3");
+  await saved();
+  await row("Tea").getByText("Pay").click();
+  await soon(() => row("Tea").count()).toBe(0);
+
+  await shell.run(cut.code);
+  await changePrice("Cake", "18");
+  await order("Coffee", "4");
+  await saved();
+
+  await shell.run(`export BROWSER=true\n${reconnect.code}`);
+  const { page: office } = await open(/http\S+\/console\/#\S+/);
+  await soon(() => office.innerText('[data-view="conflicts"]')).toContain("(1)");
+  await office.click('[data-view="documents"]');
+  await office.locator("#results a", { hasText: "orders" }).click();
+  await soon(() => office.innerText("#results-note")).toBe("3 records");
+  await office.locator("#results").getByText("Cake").click();
+  const [, shown, hidden] = (await office.innerText("#reader-conflicts tbody")).trim().split("\t");
+  expect(new Set([shown, hidden])).toEqual(new Set(["18", "25"]));
+  await expectPrice("Cake", shown);
+  await office.click('#reader [data-action="restore"]');
+  await office.click("dialog .primary");
+  await expectPrice("Cake", hidden);
+  expect(errors).toEqual([]);
+});

@@ -1,0 +1,78 @@
+/** Follows docs/guides/tiptap.md in bash and Chromium, with the packed files. Only the ports differ. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { launchBrowser } from "../../../packages/browsers/src/chromium.ts";
+import { visit } from "../../examples/notes/test/visitor.ts";
+import type { Visitor } from "../../examples/notes/test/visitor.ts";
+import { blocks, install, read, soon, startShell, withFreePorts } from "./walkthrough.ts";
+
+const [TUTORIAL = "", WALKTHROUGH = ""] = read("docs/guides/tiptap.md").split("\n## The complete application\n");
+const SERVICE_WORKER = blocks(read("docs/guides/offline.md")).find(({ file }) => file === "public/sw.js")!;
+
+test("the tutorial has fewer than 60 lines of code, and installs every package that they import", () => {
+  const code = blocks(TUTORIAL).flatMap(({ file, code }) => (file ? code.trimEnd().split("\n") : []));
+  expect(code.length).toBeLessThan(60);
+  expect(code.filter((line) => line.length > 120)).toEqual([]);
+  const installed = blocks(TUTORIAL)[0]!.code.split(/\s+/);
+  const imported = code.flatMap((line) => /from "(?!node:|@yarrow)(.+)"/.exec(line)?.[1] ?? []);
+  expect(installed).toEqual(expect.arrayContaining(imported));
+});
+
+test("the excerpts in the walkthrough are parts of the application", () => {
+  const excerpts = blocks(WALKTHROUGH).filter(({ file }) => file);
+  expect(excerpts).not.toEqual([]);
+  for (const { file, code } of excerpts) expect(read(file!)).toContain(code);
+});
+
+test("the tutorial's editor has login, cursors, failover and offline editing", async () => {
+  const page = await withFreePorts(TUTORIAL, ["3000", "4321", "4322"]);
+  const commands = blocks(page).flatMap(({ file, code }) => (file ? [] : code));
+  expect(commands).toHaveLength(6);
+  const [installation = "", startPeers = "", startServer = "", killPeer = "", stopAll = "", startAgain = ""] = commands;
+  const folder = await install(installation);
+  const shell = startShell(folder);
+  await shell.run(startPeers);
+  for (const { file, code } of [...blocks(page), SERVICE_WORKER]) if (file) writeFileSync(join(folder, file), code);
+  await shell.run(startServer);
+  await soon(shell.output).toContain("Open http");
+  const url = /Open (http\S+)/.exec(shell.output())![1]!;
+  expect((await fetch(`${url}/token`)).status).toBe(401);
+  for (const body of ["user=ann&password=banana", "user=nobody"])
+    expect((await fetch(`${url}/login`, { method: "POST", body: new URLSearchParams(body) })).status).toBe(401);
+
+  const browser = await launchBrowser();
+  onTestFinished(() => browser.close());
+  const status = (user: Visitor) => user.page.locator("#status").textContent();
+  const logIn = async (name: string, password: string) => {
+    const user = await visit(browser, url);
+    onTestFinished(() => user.close());
+    await user.page.getByPlaceholder("Name").fill(name);
+    await user.page.getByPlaceholder("Password").fill(password);
+    await user.page.keyboard.press("Enter");
+    await soon(() => status(user)).toBe("Saved (connected)");
+    return user;
+  };
+  const [ann, ben] = await Promise.all([logIn("ann", "apple"), logIn("ben", "banana")]);
+  await ann.append("one");
+  await soon(ben.text).toBe("one");
+  await soon(() => ben.page.locator(".collaboration-carets__label").allTextContents()).toEqual(["ann"]);
+
+  // A user who still has access must get back in with a new token.
+  await shell.run("yarrow revoke --user ann --data ./a && yarrow revoke --user ann --data ./b\n");
+  await shell.run(killPeer);
+  await ann.append(" two");
+  await soon(ben.text).toBe("one two");
+
+  await ann.page.evaluate(() => navigator.serviceWorker.ready.then(() => undefined));
+  await shell.run(stopAll);
+  await ann.append(" three");
+  await ann.page.reload();
+  await soon(ann.text).toBe("one two three");
+  await soon(() => status(ann)).toBe("Not saved yet (offline)");
+
+  await shell.run(startAgain);
+  await soon(() => status(ann)).toBe("Saved (connected)");
+  await soon(ben.text).toBe("one two three");
+  expect([...ann.errors, ...ben.errors]).toEqual([]);
+});

@@ -1,0 +1,45 @@
+/** Opens the databases and backups that earlier releases have written with `apps/acceptance/releases/stored-data/write.mjs`. */
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { expect, test } from "vitest";
+import { isSince, releasesWith, unpackStored } from "./stored.ts";
+import { PREVIOUS } from "../compare/corrections.ts";
+import { sweep } from "../../../../packages/testing/src/rounds.ts";
+import { restoreBackup } from "../../../../packages/core/src/index.ts";
+import { startPeer, temporaryFolder } from "../../../../packages/core/test/peers.ts";
+
+const SOURCES = {
+  "office.db": (release, data) => unpackStored(release, "office.db", join(data, "yarrow.db")),
+  "office.backup": (release, data) =>
+    restoreBackup(unpackStored(release, "office.backup", join(temporaryFolder(), "backup")), data),
+};
+const CASES = Object.keys(SOURCES).flatMap((file) => releasesWith(file).map((release) => [file, release]));
+
+test("[STO38] the previous release has left its stored data", () => {
+  expect(releasesWith("office.db")).toContain(PREVIOUS.version);
+});
+
+test.for(sweep(CASES))("[STO38] %s of %s opens with all that belongs to its documents", async ([file, release]) => {
+  const data = temporaryFolder();
+  await SOURCES[file](release, data);
+  const peer = await startPeer({ data, cluster: "corpus", authors: true });
+  expect(await Array.fromAsync(peer.records({ prefix: "orders/" }))).toHaveLength(6);
+  expect(await peer.renamedTo("orders/renamed")).toMatchObject({ to: "orders/renamed-2" });
+  expect(peer.documents({ prefix: "notes/", deleted: true })).toMatchObject([{ state: "alive" }, { state: "deleted" }]);
+  expect(await peer.read("notes/edited", { format: "text" })).toMatchObject({ content: "Monday" });
+  expect(await peer.versions("notes/edited")).toMatchObject([{ label: "first" }]);
+  expect(await text(await peer.readFile("notes/edited", "plan"))).toBe("plan");
+  if (isSince("0.9.0", release)) {
+    expect((await peer.record("south/card")).value).toEqual({ title: "Ada", phone: "1" });
+    expect(await text(await peer.readFile("south/card", "scan"))).toBe("scan");
+  }
+
+  const conflicts = await peer.conflicts();
+  expect(conflicts).toMatchObject([
+    { name: "ended", kind: "deleted", by: "bob" },
+    { name: "price", kind: "overwritten", by: "bob" },
+  ]);
+  for (const { name, id } of conflicts) await peer.restoreConflict(name, id);
+  expect((await peer.record("ended")).value).toEqual({ note: "late" });
+  expect((await peer.record("price")).value).toEqual({ cents: 3, box: { size: 1 } });
+});

@@ -1,0 +1,46 @@
+/** Opens the peers and tables that earlier releases have written with `apps/acceptance/releases/stored-data/wiki.mjs`. */
+import { join } from "node:path";
+import { deserialize } from "node:v8";
+import { describe, expect, it } from "vitest";
+import { hooksOf } from "../compare/corpus/table.mjs";
+import { startPeer, temporaryFolder } from "../../../../packages/core/test/peers.ts";
+import { readStored, releasesWith, unpackStored } from "./stored.ts";
+
+describe.for(releasesWith("wiki.db"))("the wiki of %s", (release) => {
+  async function upgrade(changeRows) {
+    const data = temporaryFolder();
+    unpackStored(release, "wiki.db", join(data, "yarrow.db"));
+    const rows = deserialize(readStored(release, "wiki-rows.bin"));
+    changeRows?.(rows);
+    const peer = await startPeer({ data, cluster: "corpus", ...hooksOf(rows) });
+    const read = async (name, options) => (await peer.read(name, { format: "markdown", ...options })).content.trim();
+    return { peer, rows, read };
+  }
+
+  it("[ROW3] recognizes the revision of its last store", async () => {
+    const { peer, read } = await upgrade((rows) => {
+      rows.set("stored", { revision: rows.get("stored").revision, markdown: "Without its bytes" });
+    });
+    await peer.write("stored", "Again", { format: "markdown" });
+    await expect.poll(() => JSON.stringify(peer.status().problems)).toMatch(/stored.*bytes/);
+    expect(await read("stored")).toBe("Again");
+  });
+
+  it("[ROW6] removes the row that it owes, and loads one that was inserted again", async () => {
+    const { peer, rows, read } = await upgrade((table) => table.set("removed", { revision: 1, markdown: "New" }));
+    await peer.flush("owed");
+    await peer.flush("removed");
+    expect([...rows.keys()]).toEqual(["stored", "rewritten", "removed"]);
+    await peer.open("removed");
+    expect(await read("removed")).toBe("New");
+  });
+
+  it("has the version of a rewrite, and the front matter of an imported file", async () => {
+    const { peer, read } = await upgrade();
+    const [{ id }] = await peer.versions("rewritten");
+    expect(await read("rewritten")).toBe("Rewritten");
+    expect(await read("rewritten", { version: id })).toBe("Edited");
+    expect(await read("imported")).toBe("# Green");
+    expect(await read("imported", { format: "text", root: "frontMatter" })).toBe("---\ntitle: Tea\n---");
+  });
+});
