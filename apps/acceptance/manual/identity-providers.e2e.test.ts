@@ -5,8 +5,8 @@ import { afterAll, expect, test } from "vitest";
 import { makeSigner, startProvider } from "../../../packages/core/test/auth/mock-provider.ts";
 import { makeAuthority } from "../../../packages/core/test/certificates.ts";
 import { sweep } from "../../../packages/testing/src/rounds.ts";
-import { eventually, run, Workbench } from "../../peer/test/command.ts";
-import { say } from "../../peer/test/say.ts";
+import { eventually, run, Workbench } from "../../peer/test/helpers/command.ts";
+import { say } from "../../peer/test/helpers/say.ts";
 
 const bench = new Workbench();
 afterAll(() => bench.clean());

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { PROBLEMS } from "../../../packages/protocol/src/problems.ts";
 import { checkPage, COMMANDS } from "./manual.ts";
-import { say } from "../../peer/test/say.ts";
+import { say } from "../../peer/test/helpers/say.ts";
 
 const root = join(import.meta.dirname, "../../..");
 const pages = globSync(["*.md", "docs/**/*.md", "{apps,packages}/*/README.md"], { cwd: root });

@@ -7,7 +7,7 @@ import type { Peer } from "@yarrow/core";
 import { afterAll, expect, test } from "vitest";
 import { CONFIG_KEYS } from "../../../peer/src/config/config-schema.ts";
 import { createProgram } from "../../../peer/src/program.ts";
-import { Workbench } from "../../../peer/test/command.ts";
+import { Workbench } from "../../../peer/test/helpers/command.ts";
 import { formOf } from "./form.ts";
 import { useRelease } from "./program.ts";
 

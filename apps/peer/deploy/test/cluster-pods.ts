@@ -5,7 +5,7 @@
  */
 import { appendFileSync, mkdirSync, readFileSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { COMMAND } from "../../test/command.ts";
+import { COMMAND } from "../../test/helpers/command.ts";
 import type { ApiObject, Cluster } from "./cluster.ts";
 
 export class Pods {

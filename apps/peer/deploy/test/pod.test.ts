@@ -2,7 +2,7 @@
 import { mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { COMMAND, Workbench } from "../../test/command.ts";
+import { COMMAND, Workbench } from "../../test/helpers/command.ts";
 import { run } from "../release/run.ts";
 import { render } from "./render.ts";
 import { createNamespace, httpGet } from "./sandbox.ts";

@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
-import { COMMAND, Running, Workbench } from "../../test/command.ts";
+import { COMMAND, Running, Workbench } from "../../test/helpers/command.ts";
 import { run } from "../release/run.ts";
 
 const unit = readFileSync(new URL("../debian/yarrow.service", import.meta.url), "utf8");

@@ -4,7 +4,7 @@ import { Network } from "../../../bench/src/workloads/links/namespaces.ts";
 import { deliveries, noise } from "../../../bench/src/workloads/links/site.ts";
 import { YarrowSite } from "../../../bench/src/workloads/links/yarrow-site.ts";
 import { makeScratch } from "../../../bench/src/scratch.ts";
-import { eventually } from "../../test/command.ts";
+import { eventually } from "../../test/helpers/command.ts";
 
 const CHART_BYTES = 400_000;
 

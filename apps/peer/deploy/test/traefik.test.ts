@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import { WebSocket } from "ws";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
-import { COMMAND, run } from "../../test/command.ts";
+import { COMMAND, run } from "../../test/helpers/command.ts";
 import { Pods } from "./cluster-pods.ts";
 import { Cluster } from "./cluster.ts";
 

@@ -1,0 +1,74 @@
+/** What `demote` and `promote` report when a switchover is not safe. */
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { startPeer, temporaryFolder, until } from "../../../../packages/core/test/peers.ts";
+import { LONG } from "../../../../packages/testing/src/rounds.ts";
+import { say } from "../helpers/say.ts";
+
+const isEqual = (peer) => peer.status().links.some(({ equal }) => equal);
+
+test("[ROL23] without a link, demote warns and succeeds, and fails only if a confirmation is required", async () => {
+  const data = temporaryFolder();
+  const peer = await startPeer({ data });
+  const strict = await say(["demote", "--require-confirmed", "--json", "--data", data]);
+  expect(strict).toMatchObject({
+    code: 1,
+    stderr: expect.stringMatching(/YARROW_HANDOVER_FAILED[^]*repeat this command/),
+  });
+  expect(JSON.parse(strict.stdout)).toMatchObject({ role: "follower", before: "writer", confirmed: false, peers: [] });
+  expect(peer.role).toBe("follower");
+  const plain = await say(["demote", "--data", data]);
+  expect(plain).toMatchObject({ code: 0, stderr: expect.stringMatching(/^warning: .*no peer is linked/) });
+  expect((await say(["status", "--data", data])).stdout).toMatch(/demotion +unconfirmed/);
+});
+
+test("[ROL23] after its timeout, every space is a follower and the slow one goes on sending", LONG, async () => {
+  const data = temporaryFolder();
+  const options = { cluster: "shop", spaces: { slow: {}, fast: {} } };
+  const old = await startPeer({ ...options, data });
+  const next = await startPeer({ ...options, role: "follower", peers: [old.url] });
+  await until(() => isEqual(old.space("slow")) && isEqual(old.space("fast")));
+  const { peerId } = next.space("slow");
+  const limit = (rate) => say(["link", "limit", peerId, rate, "--space", "slow", "--data", data]);
+  expect(await limit("16k")).toMatchObject({ code: 0 });
+  const noise = Array.from({ length: 20_000 }, () => crypto.randomUUID()).join("");
+  await old.write("slow/scan", noise, { format: "text" });
+  const early = await say(["demote", "--require-confirmed", "--timeout", "100ms", "--data", data]);
+  expect(early).toMatchObject({ code: 1, stderr: expect.stringContaining("space slow: after 100 ms") });
+  expect(old.status()).toMatchObject({
+    demotion: { state: "sending" },
+    spaces: [{ role: "follower" }, { role: "follower" }],
+  });
+  await limit("off");
+  await until(() => old.status().demotion.state === "confirmed");
+  const again = await say(["demote", "--require-confirmed", "--data", data]);
+  expect(again).toMatchObject({ code: 0, stdout: expect.stringContaining(`confirmed by ${peerId}`) });
+});
+
+test.each(["dials", "is dialled"])(
+  "[ROL22] a promoted peer that is trusted as a follower and %s reports that",
+  LONG,
+  async (side) => {
+    const [data, otherData] = [temporaryFolder(), temporaryFolder()];
+    const keyOf = async (folder) => (await say(["key", "--data", folder])).stdout.trim();
+    const [key, otherKey] = [await keyOf(data), await keyOf(otherData)];
+    const trust = join(temporaryFolder(), "trust.txt");
+    writeFileSync(trust, `follower ${key}\nwriter ${otherKey}\n`);
+    const settings = [{ data, role: "follower" }, { data: otherData }];
+    if (side === "dials") settings.reverse();
+    const common = { cluster: "shop", trust, discovery: false };
+    const first = await startPeer({ ...common, ...settings[0] });
+    const second = await startPeer({ ...common, ...settings[1], peers: [first.url] });
+    const peer = side === "dials" ? second : first;
+    await until(() => isEqual(peer) && peer.status().state === "ready");
+
+    const promoted = await say(["promote", "--data", data]);
+    expect(promoted).toMatchObject({ code: 0, stderr: expect.stringContaining(`warning: ${trust} lists this peer`) });
+    const problems = () => peer.status().problems.filter(({ part }) => part === "replication");
+    await expect.poll(problems).toMatchObject([{ detail: expect.stringContaining("admits only as a follower") }]);
+    expect((await fetch(`${peer.url.replace("ws", "http")}/readyz`)).status).toBe(200);
+    writeFileSync(trust, `writer ${key}\nwriter ${otherKey}\n`);
+    await expect.poll(problems).toEqual([]);
+  },
+);

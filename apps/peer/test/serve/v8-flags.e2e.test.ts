@@ -1,0 +1,113 @@
+import { execFile } from "node:child_process";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { expect, it, vi } from "vitest";
+import { heapGrowthPercent, needsLargerYoungGeneration, youngGrowthFactorFor } from "../../src/serve/v8-flags.ts";
+
+it.each([0, 256e6])("the flags for V8 are known to this Node, with a memory limit of %d", async (limit) => {
+  const module = fileURLToPath(new URL("../../src/serve/v8-flags.ts", import.meta.url));
+  const script = `process.constrainedMemory = () => ${limit};
+    const { setV8Flags } = await import(process.argv[1]); setV8Flags(); console.log("set");`;
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, ["--input-type=module", "-e", script, module]);
+  expect(stderr).toBe("");
+  expect(stdout).toBe("set\n");
+});
+
+it("a start-up so slow that V8's memory reducer has begun does not crash", async () => {
+  const module = fileURLToPath(new URL("../../src/serve/v8-flags.ts", import.meta.url));
+  const script = `
+    const { setV8Flags, exposedGc } = await import(process.argv[1]);
+    globalThis.kept = Array.from({ length: 1e5 }, (_, at) => ({ at }));
+    const alive = setInterval(() => {}, 100);
+    await new Promise((resolve) => {
+      const { NODE_PERFORMANCE_GC_MAJOR } = process.getBuiltinModule("node:perf_hooks").constants;
+      const isFull = ({ detail, startTime }) => detail.kind === NODE_PERFORMANCE_GC_MAJOR && startTime > 8000;
+      new PerformanceObserver((list) => list.getEntries().some(isFull) && resolve()).observe({ type: "gc" });
+    });
+    setV8Flags();
+    exposedGc()();
+    clearInterval(alive);
+    console.log("running");`;
+  // With this flag the reducer starts after its 8 s whatever the allocation rate is.
+  const words = ["--optimize-for-size", "--input-type=module", "-e", script, module];
+  const { stdout } = await promisify(execFile)(process.execPath, words);
+  expect(stdout).toBe("running\n");
+});
+
+it.each([
+  [0, 16, 200],
+  [0, 64, 100],
+  [0, 1024, 50],
+  [512, 16, 100],
+])("with a memory limit of %d MiB, a heap of %d MiB may grow by %d percent", (limit, live, percent) => {
+  const constrained = vi.spyOn(process, "constrainedMemory").mockReturnValue(limit * 2 ** 20);
+  expect(heapGrowthPercent(live * 2 ** 20)).toBe(percent);
+  constrained.mockRestore();
+});
+
+it.each([
+  [16, false, 2],
+  [31.5, false, 1],
+  [64, false, 1],
+  [32, true, 2],
+])("a young generation of %d MiB that may outgrow its limit (%s) grows by a factor of %d", (size, mayGrow, factor) => {
+  expect(youngGrowthFactorFor(size * 2 ** 20, mayGrow)).toBe(factor);
+});
+
+it("the young generation stops growing, however much long-lived data passes through it", async () => {
+  const module = fileURLToPath(new URL("../../src/serve/v8-flags.ts", import.meta.url));
+  const script = `
+    (await import(process.argv[1])).setV8Flags();
+    const kept = [];
+    let largest = 0;
+    for (let at = 0; at < 2e6; at++) {
+      kept.push({ at, text: [at] });
+      if (at % 1e4 !== 0) continue;
+      await new Promise(setImmediate);
+      const spaces = process.getBuiltinModule("node:v8").getHeapSpaceStatistics();
+      largest = Math.max(largest, spaces.find((space) => space.space_name === "new_space").space_size);
+    }
+    console.log(largest);`;
+  // Without this flag, V8's background threads decide when a collection ends, and so whether the limit is set in time.
+  const words = ["--predictable", "--input-type=module", "-e", script, module];
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, words);
+  expect(stderr).toBe("");
+  // The size would double from 32 MiB, and also counts pages that a collection has yet to release.
+  expect(Number(stdout)).toBeLessThan(63 * 2 ** 20);
+});
+
+it("the young generation grows past that limit when short-lived data keeps outliving it", async () => {
+  const module = fileURLToPath(new URL("../../src/serve/v8-flags.ts", import.meta.url));
+  const script = `
+    (await import(process.argv[1])).setV8Flags();
+    const kept = [];
+    let size = 0;
+    for (let at = 0; at < 5e7 && size <= 100 * 2 ** 20; at++) {
+      kept[at % 3e5] = { at, text: [at] };
+      if (at % 1e4 !== 0) continue;
+      await new Promise(setImmediate);
+      const spaces = process.getBuiltinModule("node:v8").getHeapSpaceStatistics();
+      size = spaces.find((space) => space.space_name === "new_space").space_size;
+    }
+    console.log(size);`;
+  // V8 would otherwise allocate these objects directly in the old generation.
+  const words = ["--no-allocation-site-pretenuring", "--input-type=module", "-e", script, module];
+  const { stdout } = await promisify(execFile)(process.execPath, words);
+  expect(Number(stdout)).toBeGreaterThan(100 * 2 ** 20);
+});
+
+it.each([
+  [64, 30, true],
+  [20, 15, false],
+  [90, 180, false],
+])("after a collection that frees %d MiB and keeps %d MiB, the young generation may grow: %s", (freed, live, may) => {
+  expect(needsLargerYoungGeneration(freed * 2 ** 20, live * 2 ** 20, 1_000)).toBe(may);
+});
+
+it("the young generation does not grow for an import", () => {
+  expect(needsLargerYoungGeneration(64 * 2 ** 20, 30 * 2 ** 20, 1_000, 6_000)).toBe(false);
+});
+
+it("the young generation does not grow for garbage that gathers slowly", () => {
+  expect(needsLargerYoungGeneration(64 * 2 ** 20, 30 * 2 ** 20, 20_000)).toBe(false);
+});
