@@ -157,9 +157,24 @@ importers:
       '@opentelemetry/sdk-trace':
         specifier: 3.1.2
         version: 3.1.2(@opentelemetry/api@1.10.0)
+      '@yarrow/client':
+        specifier: workspace:*
+        version: link:../../packages/client
       '@yarrow/core':
         specifier: workspace:../../packages/core
         version: link:../../packages/core
+      '@yarrow/notes':
+        specifier: workspace:*
+        version: link:../examples/notes
+      '@yarrow/peer':
+        specifier: workspace:*
+        version: link:../peer
+      '@yarrow/protocol':
+        specifier: workspace:*
+        version: link:../../packages/protocol
+      '@yarrow/scripts':
+        specifier: workspace:*
+        version: link:../../scripts
       fake-indexeddb:
         specifier: 6.2.9
         version: 6.2.9
@@ -429,6 +444,9 @@ importers:
       '@y/websocket-server':
         specifier: 0.1.5
         version: 0.1.5
+      '@yarrow/protocol':
+        specifier: workspace:*
+        version: link:../../packages/protocol
       chrono-node:
         specifier: 'catalog:'
         version: 2.10.3
@@ -536,6 +554,12 @@ importers:
       '@yarrow/content':
         specifier: workspace:*
         version: link:../content
+      '@yarrow/core':
+        specifier: workspace:../core
+        version: link:../core
+      '@yarrow/protocol':
+        specifier: workspace:*
+        version: link:../protocol
       '@yarrow/replica':
         specifier: workspace:*
         version: link:../replica
@@ -922,6 +946,9 @@ importers:
       '@arethetypeswrong/cli':
         specifier: 0.18.5
         version: 0.18.5
+      '@yarrow/core':
+        specifier: workspace:../packages/core
+        version: link:../packages/core
       knip:
         specifier: 6.44.2
         version: 6.44.2

@@ -7,6 +7,8 @@ packages:
   - apps/examples/notes
   - "!apps/site"
   - scripts
+# Core imports the client's wire formats, and the client's tests start real peers.
+ignoreWorkspaceCycles: true
 allowBuilds:
   # The `node` wrapper links the binary it brings; better-sqlite3 ships prebuilt binaries and must not compile.
   node: true
@@ -16,9 +18,13 @@ allowBuilds:
   # A dependency of old y-websocket releases. Their server code is not used.
   leveldown: false
 # The tools are dependencies of `scripts`, so that an install from git does not download them. Hoisting makes them
-# available to every package.
+# available to every package. The same holds for the packages that only tests import.
 publicHoistPattern:
   - "@arethetypeswrong/cli"
+  - "@yarrow/acceptance"
+  - "@yarrow/bench"
+  - "@yarrow/browsers"
+  - "@yarrow/testing"
   - knip
   - node
   - oxfmt

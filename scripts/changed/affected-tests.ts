@@ -57,9 +57,8 @@ function withUsers(uses: readonly Use[], files: readonly string[]): Set<string> 
 }
 
 function importsOf(workspace: Workspace): Use[] {
-  const entries = entryPoints(workspace);
   return [...workspace.modules.values()].flatMap((module) =>
-    importedFiles(module, entries).map((file) => ({ user: module.path, file })),
+    importedFiles(module, workspace).map((file) => ({ user: module.path, file })),
   );
 }
 
@@ -71,19 +70,18 @@ function loadsOf(paths: readonly string[]): Use[] {
   );
 }
 
-function importedFiles({ path, imports }: Module, entries: ReadonlyMap<string, string>): string[] {
+function importedFiles({ path, imports }: Module, workspace: Workspace): string[] {
   return imports.flatMap(({ specifier }) =>
-    specifier.startsWith(".") ? posix.join(posix.dirname(path), specifier) : (entries.get(specifier) ?? []),
+    specifier.startsWith(".") ? posix.join(posix.dirname(path), specifier) : (exportedFile(workspace, specifier) ?? []),
   );
 }
 
-/** The source file behind each specifier of a workspace package, such as `@yarrow/client/wire`. */
-function entryPoints({ packages }: Workspace): Map<string, string> {
-  const entries = new Map<string, string>();
-  for (const { folder, manifest } of packages) {
-    for (const [subpath, { "yarrow-src": source }] of Object.entries(manifest.exports ?? {})) {
-      if (source !== undefined) entries.set(posix.join(manifest.name, subpath), posix.join(folder, source));
-    }
-  }
-  return entries;
+/** The file behind a specifier of the workspace, such as `@yarrow/client/wire` or `@yarrow/core/test/peers.ts`. */
+function exportedFile({ packages }: Workspace, specifier: string): string | undefined {
+  const [, name, path = ""] = /^@yarrow\/(\w+)(.*)$/.exec(specifier) ?? [];
+  if (name === "scripts") return name + path;
+  const owner = packages.find((one) => one.name === name);
+  const entry = owner?.manifest.exports?.[`.${path}`];
+  const source = typeof entry === "object" ? entry["yarrow-src"] : entry;
+  return owner && posix.join(owner.folder, source ?? path);
 }

@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { affectedTests } from "../changed/affected-tests.ts";
 import { changedFiles } from "../changed/changed-files.ts";
 import { readWorkspace } from "../tidy/workspace.ts";
-import { LONG } from "../../packages/testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 
 const TREE = {
   "packages/protocol/package.json": JSON.stringify({
@@ -41,6 +41,12 @@ test.for([
 ])("a change of $changed selects the tests $tests", ({ changed, tests }) => {
   const selected = affectedTests(readWorkspace(write(TREE)), changed).map((path) => basename(path, ".test.ts"));
   expect(selected.toSorted().join(" ")).toBe(tests);
+});
+
+test("a change of a helper selects the tests of other packages that import it", () => {
+  const tree = { ...TREE, "packages/core/test/user.test.ts": 'import "@yarrow/protocol/test/samples.ts";' };
+  const selected = affectedTests(readWorkspace(write(tree)), ["packages/protocol/test/samples.ts"]);
+  expect(selected).toContain("packages/core/test/user.test.ts");
 });
 
 test("the selection knows each module of the library that locates files by itself", LONG, () => {

@@ -1,7 +1,7 @@
 /** Setup that runs before every test file. Test files share a process, and processes share a compile cache. */
 import { flushCompileCache } from "node:module";
 import { afterEach, aroundAll, beforeAll, vi } from "vitest";
-import { keepThreads } from "../../packages/core/test/warm-threads.ts";
+import { keepThreads } from "@yarrow/core/test/warm-threads.ts";
 import { watchProcessState } from "./process-state.ts";
 
 // The watch starts before the test file is imported, so it includes the file's top-level code.

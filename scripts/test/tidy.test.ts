@@ -181,10 +181,24 @@ describe("layers", () => {
   });
 
   test("a test may take a suite from a lower package and a tool from scripts, but nothing from above", () => {
-    const suites = 'import "../../replica/test/suite.ts";\nimport "../../../scripts/browser.ts";';
+    const suites = 'import "@yarrow/replica/test/suite.ts";\nimport "@yarrow/browsers/chromium";';
     expect(broken("layers", { "packages/core/test/store.test.ts": suites })).toEqual([]);
-    expectBroken("layers", { "packages/replica/test/a.test.ts": 'import "../../core/test/suite.ts";' }, [
-      "packages/replica/test/a.test.ts:1 ../../core/test/suite.ts leaves the package",
+    expectBroken("layers", { "packages/replica/test/a.test.ts": 'import "@yarrow/core/test/suite.ts";' }, [
+      "packages/replica/test/a.test.ts:1 replica may not import core: imports run one way",
+    ]);
+  });
+
+  test.each(["../../replica/test/suite.ts", "../../../scripts/tool.ts"])("a test does not import %s", (path) => {
+    expectBroken("layers", { "packages/core/test/a.test.ts": `import "${path}";` }, [
+      `packages/core/test/a.test.ts:1 ${path} leaves the package`,
+    ]);
+  });
+
+  test("sources import neither a private export nor a helper of tests", () => {
+    const source = 'import "@yarrow/replica/src/step.ts";\nimport "@yarrow/testing/rounds";';
+    expectBroken("layers", { "packages/core/src/pool.ts": source }, [
+      "packages/core/src/pool.ts:1 @yarrow/replica/src/step.ts is private: only tests may import it",
+      "packages/core/src/pool.ts:2 core may not import testing: imports run one way",
     ]);
   });
 

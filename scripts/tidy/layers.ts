@@ -43,6 +43,20 @@ const LAYERS: readonly Layer[] = [
   { name: "site", below: [] },
 ];
 
+/** Packages export their files under their paths, so that tests can share helpers and reach inner parts. */
+const PRIVATE_EXPORT = /^@yarrow\/.+\.ts$/;
+
+/** What the tests of a folder may import besides the layers below them. */
+const FOR_TESTS = [
+  { of: "", from: /^@yarrow\/(?:testing|browsers)\// },
+  // The client's tests run against real peers.
+  { of: "packages/client/test/", from: /^@yarrow\/(?:core|protocol)\b/ },
+  // Tests of a feature may use the data of earlier releases, and run a page of the manual.
+  { of: "", from: /^@yarrow\/acceptance\/(?:releases\/stored-data\/|manual\/)/ },
+  // The deployment tests build their networks as the benchmarks do.
+  { of: "apps/peer/deploy/test/", from: /^@yarrow\/bench\// },
+];
+
 const CORE_SOURCES = "packages/core/src/";
 const READER = "documents/reader.ts";
 const CLIENT_SOURCES = "packages/client/src/";
@@ -155,7 +169,11 @@ function checkImports(workspace: Workspace, module: Module): Violation[] {
   const isSource = module.path.startsWith(`${owner.folder}/src/`);
   return module.imports.flatMap((found) => {
     const where = `${module.path}:${found.line}`;
-    if (found.specifier.startsWith(".")) return checkRelative(workspace, module, owner, layer, found, isSource);
+    if (found.specifier.startsWith(".")) return checkRelative(module, owner, found);
+    if (isSource && PRIVATE_EXPORT.test(found.specifier))
+      return [{ rule: "layers", where, message: `${found.specifier} is private: only tests may import it` }];
+    if (!isSource && FOR_TESTS.some(({ of, from }) => module.path.startsWith(of) && from.test(found.specifier)))
+      return [];
     const parts = found.specifier.split("/");
     const target = found.specifier.startsWith("@") ? parts.slice(0, 2).join("/") : (parts[0] ?? "");
     return complain(layer, target, where, !isSource);
@@ -180,27 +198,13 @@ function checkStorage({ path, text }: Module): Violation[] {
   return [{ rule: "layers", where, message: `${found[1]} bypasses the owner of storage: use client.storage` }];
 }
 
-/** A relative import must stay in its package, except that tests may import from lower packages and scripts/. */
-function checkRelative(
-  workspace: Workspace,
-  module: Module,
-  owner: Package,
-  layer: Layer,
-  found: Import,
-  isSource: boolean,
-): Violation[] {
-  const target = posix.join(posix.dirname(module.path), found.specifier);
-  const where = `${module.path}:${found.line}`;
+/** A relative import must stay in its package. Only the configuration of a build may use scripts/. */
+function checkRelative(module: Module, owner: Package, { specifier, line }: Import): Violation[] {
+  const target = posix.join(posix.dirname(module.path), specifier);
+  const where = `${module.path}:${line}`;
   if (target.startsWith(`${owner.folder}/`)) return checkFolders(module.path, target, where);
-  const other = packageOf(workspace, `${target}/`);
-  if (!isSource && other === undefined && target.startsWith("scripts/")) return [];
-  if (!isSource && ["testing", "browsers"].includes(other?.name ?? "")) return [];
-  // The deployment tests stand above every package, and build their networks as the benchmarks do.
-  if (module.path.startsWith("apps/peer/deploy/test/") && target.startsWith("apps/bench/src/")) return [];
-  // The client's tests run against real peers.
-  if (module.path.startsWith("packages/client/test/") && ["core", "protocol"].includes(other?.name ?? "")) return [];
-  if (!isSource && other !== undefined && layer.below.includes(other.name)) return [];
-  return [{ rule: "layers", where, message: `${found.specifier} leaves the package` }];
+  if (module.path.endsWith(".config.ts") && target.startsWith("scripts/")) return [];
+  return [{ rule: "layers", where, message: `${specifier} leaves the package` }];
 }
 
 function checkFolders(importer: string, target: string, where: string): Violation[] {

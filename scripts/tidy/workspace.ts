@@ -31,7 +31,7 @@ export interface Manifest {
   readonly version?: string;
   readonly description?: string;
   readonly files?: readonly string[];
-  readonly exports?: Readonly<Record<string, { readonly "yarrow-src"?: string }>>;
+  readonly exports?: Readonly<Record<string, string | { readonly "yarrow-src"?: string }>>;
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly peerDependencies?: Readonly<Record<string, string>>;
 }

@@ -12,7 +12,7 @@ import { useInFrontEnd } from "./packages/front-end.ts";
 import { HOSTS, installHosts } from "./packages/hosts.ts";
 import { inspect } from "./packages/inspect.ts";
 import { INSTALL_METHODS, checkTypes, commit, installAndUse, pack } from "./packages/install.ts";
-import { run } from "../../../packages/testing/src/run.ts";
+import { run } from "@yarrow/testing/run";
 import { smokeTest } from "./smoke/smoke-test.ts";
 
 /** The oldest supported release and the newest, as versions of the npm package `node`. */

@@ -7,7 +7,7 @@ import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
-import { LONG } from "../../../packages/testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 
 const ROOT = join(import.meta.dirname, "../../..");
 const require = createRequire(join(ROOT, "packages/core/package.json"));

@@ -2,22 +2,22 @@
 import { join } from "node:path";
 import { runInThisContext } from "node:vm";
 import { expect, test } from "vitest";
-import { EXAMPLES } from "../../../scripts/docs/api-examples.ts";
+import { EXAMPLES } from "@yarrow/scripts/docs/api-examples.ts";
 import { examplesOfManual } from "./examples.ts";
-import { sweep } from "../../../packages/testing/src/rounds.ts";
-import { useIndexedDb } from "../../../packages/core/test/indexed-db.ts";
-import { startPeer, temporaryFolder } from "../../../packages/core/test/peers.ts";
-import { startClient } from "../../../packages/client/test/clients.ts";
-import { authorize } from "../../../packages/client/test/collection/collections.ts";
+import { sweep } from "@yarrow/testing/rounds";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { startPeer, temporaryFolder } from "@yarrow/core/test/peers.ts";
+import { startClient } from "@yarrow/client/test/clients.ts";
+import { authorize } from "@yarrow/client/test/collection/collections.ts";
 
 useIndexedDb();
 
 const MODULES = {
-  "@yarrow/core": () => import("../../../packages/core/src/index.ts"),
-  "@yarrow/client": () => import("../../../packages/client/src/index.ts"),
-  "@yarrow/client/collection": () => import("../../../packages/client/src/collection.ts"),
-  "@yarrow/client/files": () => import("../../../packages/client/src/files.ts"),
-  "@yarrow/client/outbox": () => import("../../../packages/client/src/outbox.ts"),
+  "@yarrow/core": () => import("@yarrow/core"),
+  "@yarrow/client": () => import("@yarrow/client"),
+  "@yarrow/client/collection": () => import("@yarrow/client/collection"),
+  "@yarrow/client/files": () => import("@yarrow/client/files"),
+  "@yarrow/client/outbox": () => import("@yarrow/client/outbox"),
 };
 /** A hook does nothing without a component, so it is only type-checked. */
 const PROGRAMS = Object.entries(EXAMPLES).filter(([title]) => !title.startsWith("use"));

@@ -15,7 +15,7 @@ import { once } from "node:events";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
-import { freePort } from "../../../packages/testing/src/free-port.ts";
+import { freePort } from "@yarrow/testing/free-port";
 import { installedProject, readerEnvironment } from "./reader-project.ts";
 
 /** A page's commands, with what it shows of their output. */

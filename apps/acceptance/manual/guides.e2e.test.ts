@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import { sweep } from "../../../packages/testing/src/rounds.ts";
+import { sweep } from "@yarrow/testing/rounds";
 import { followGuide } from "./guide.ts";
 
 const REPOSITORY = fileURLToPath(new URL("../../../", import.meta.url));

@@ -2,11 +2,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { makeSigner, startProvider } from "../../../packages/core/test/auth/mock-provider.ts";
-import { makeAuthority } from "../../../packages/core/test/certificates.ts";
-import { sweep } from "../../../packages/testing/src/rounds.ts";
-import { eventually, run, Workbench } from "../../peer/test/helpers/command.ts";
-import { say } from "../../peer/test/helpers/say.ts";
+import { makeSigner, startProvider } from "@yarrow/core/test/auth/mock-provider.ts";
+import { makeAuthority } from "@yarrow/core/test/certificates.ts";
+import { sweep } from "@yarrow/testing/rounds";
+import { eventually, run, Workbench } from "@yarrow/peer/test/helpers/command.ts";
+import { say } from "@yarrow/peer/test/helpers/say.ts";
 
 const bench = new Workbench();
 afterAll(() => bench.clean());

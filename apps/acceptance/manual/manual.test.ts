@@ -3,9 +3,9 @@ import { globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { PROBLEMS } from "../../../packages/protocol/src/problems.ts";
+import { PROBLEMS } from "@yarrow/protocol/src/problems.ts";
 import { checkPage, COMMANDS } from "./manual.ts";
-import { say } from "../../peer/test/helpers/say.ts";
+import { say } from "@yarrow/peer/test/helpers/say.ts";
 
 const root = join(import.meta.dirname, "../../..");
 const pages = globSync(["*.md", "docs/**/*.md", "{apps,packages}/*/README.md"], { cwd: root });

@@ -6,13 +6,13 @@
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { COMMAND_GROUPS } from "../../peer/src/commands/all.ts";
-import { givenFlags } from "../../peer/src/commands/serve.ts";
-import { isSameKey } from "../../peer/src/config/config-file.ts";
-import { CONFIG_KEYS, SETTINGS, variableOf } from "../../peer/src/config/config-schema.ts";
-import { loadConfig } from "../../peer/src/config/load-config.ts";
-import { createProgram } from "../../peer/src/program.ts";
-import { readAuth } from "../../peer/src/serve/read-auth.ts";
+import { COMMAND_GROUPS } from "@yarrow/peer/src/commands/all.ts";
+import { givenFlags } from "@yarrow/peer/src/commands/serve.ts";
+import { isSameKey } from "@yarrow/peer/src/config/config-file.ts";
+import { CONFIG_KEYS, SETTINGS, variableOf } from "@yarrow/peer/src/config/config-schema.ts";
+import { loadConfig } from "@yarrow/peer/src/config/load-config.ts";
+import { createProgram } from "@yarrow/peer/src/program.ts";
+import { readAuth } from "@yarrow/peer/src/serve/read-auth.ts";
 
 export const COMMANDS = Object.values(COMMAND_GROUPS).flatMap((group) => Object.keys(group));
 

@@ -6,7 +6,7 @@ import { createPeer } from "@yarrow/core";
 import { pino } from "pino";
 import * as promClient from "prom-client";
 import { expect, onTestFinished, test } from "vitest";
-import { startPeer, temporaryFolder } from "../../../packages/core/test/peers.ts";
+import { startPeer, temporaryFolder } from "@yarrow/core/test/peers.ts";
 import { findExamples } from "./examples.ts";
 
 const PAGE = "docs/guides/monitoring.md";

@@ -6,10 +6,10 @@ import { join } from "node:path";
 import { connect } from "@yarrow/core/client";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
-import { freePort } from "../../../packages/testing/src/free-port.ts";
-import { Workbench } from "../../peer/test/helpers/command.ts";
-import { say } from "../../peer/test/helpers/say.ts";
-import { openHocuspocus, openTab, serve, soon } from "../../peer/test/helpers/spaces-daemon.ts";
+import { freePort } from "@yarrow/testing/free-port";
+import { Workbench } from "@yarrow/peer/test/helpers/command.ts";
+import { say } from "@yarrow/peer/test/helpers/say.ts";
+import { openHocuspocus, openTab, serve, soon } from "@yarrow/peer/test/helpers/spaces-daemon.ts";
 
 const GUIDE = readFileSync(new URL("../../../docs/reference/deployment.md", import.meta.url), "utf8");
 const RECIPE = GUIDE.split("\n## ").find((section) => section.startsWith("Use several cores"));

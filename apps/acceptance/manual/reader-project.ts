@@ -8,8 +8,8 @@ import { cpSync } from "node:fs";
 import { delimiter, dirname } from "node:path";
 import { promisify } from "node:util";
 import { pack } from "../install/packages/install.ts";
-import { LIMIT_MS, QUIET_NPM } from "../../../packages/testing/src/run.ts";
-import { oncePerRun } from "../../../packages/testing/src/run-folder.ts";
+import { LIMIT_MS, QUIET_NPM } from "@yarrow/testing/run";
+import { oncePerRun } from "@yarrow/testing/run-folder";
 
 /** Settings of the test run, and ways back into the checkout. pnpm lists all its packages in NODE_PATH. */
 const HIDDEN_VARIABLE = /^(YARROW_|TEST_|NO_COLOR|FORCE_COLOR|BASH_ENV|NODE_PATH|OLDPWD)/;

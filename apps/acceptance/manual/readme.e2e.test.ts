@@ -2,7 +2,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { launchBrowser } from "../../../packages/browsers/src/chromium.ts";
+import { launchBrowser } from "@yarrow/browsers/chromium";
 import { blocks, install, read, soon, startShell, withFreePorts } from "./walkthrough.ts";
 
 const SECTIONS = read("README.md").split("\n## ");

@@ -2,8 +2,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { launchBrowser } from "../../../packages/browsers/src/chromium.ts";
-import { visit } from "../../examples/notes/test/visitor.ts";
+import { launchBrowser } from "@yarrow/browsers/chromium";
+import { visit } from "@yarrow/notes/test/visitor.ts";
 import { blocks, install, read, soon, startShell, withFreePorts } from "./walkthrough.ts";
 
 test("the tutorial's till lists open orders, shows a refusal, and sells during an outage", async () => {

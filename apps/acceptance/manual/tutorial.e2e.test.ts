@@ -2,9 +2,9 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { launchBrowser } from "../../../packages/browsers/src/chromium.ts";
-import { visit } from "../../examples/notes/test/visitor.ts";
-import type { Visitor } from "../../examples/notes/test/visitor.ts";
+import { launchBrowser } from "@yarrow/browsers/chromium";
+import { visit } from "@yarrow/notes/test/visitor.ts";
+import type { Visitor } from "@yarrow/notes/test/visitor.ts";
 import { blocks, install, read, soon, startShell, withFreePorts } from "./walkthrough.ts";
 
 const [TUTORIAL = "", WALKTHROUGH = ""] = read("docs/guides/tiptap.md").split("\n## The complete application\n");

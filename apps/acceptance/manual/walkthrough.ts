@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
-import { freePort } from "../../../packages/testing/src/free-port.ts";
+import { freePort } from "@yarrow/testing/free-port";
 import { installedProject, readerEnvironment } from "./reader-project.ts";
 
 export const read = (path: string) => readFileSync(join(import.meta.dirname, "../../..", path), "utf8");

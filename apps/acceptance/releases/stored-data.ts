@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { installRelease, packRelease } from "./compare/releases.ts";
-import { run } from "../../../packages/testing/src/run.ts";
+import { run } from "@yarrow/testing/run";
 
 const [source, ...others] = process.argv.slice(2);
 if (source === undefined || others.length > 0) {

@@ -1,6 +1,6 @@
 /** A short chaos run with real peers. The long one is a command: `npm run bench -- chaos`. */
 import { afterAll, expect, test } from "vitest";
-import { rounds } from "../../../packages/testing/src/rounds.ts";
+import { rounds } from "@yarrow/testing/rounds";
 import { chaosResult, runChaos } from "../src/faults/chaos/chaos.ts";
 import { endAllProcesses } from "../src/servers/processes.ts";
 

@@ -1,7 +1,7 @@
 /** Tests the comparison: its limits, the `kill -9` workload and the working day. */
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
-import { sweep } from "../../../packages/testing/src/rounds.ts";
+import { sweep } from "@yarrow/testing/rounds";
 import { selectContenders, selectRows } from "../src/workloads/compare/compare.ts";
 import { measureCrash } from "../src/workloads/compare/crash.ts";
 import { CONTENDERS, type Line, judge, rowOf } from "../src/workloads/compare/lines.ts";

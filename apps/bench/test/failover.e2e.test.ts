@@ -1,6 +1,6 @@
 /** A short failover run with real peers. The long one is a command: `npm run bench -- failover`. */
 import { afterAll, expect, test } from "vitest";
-import { rounds } from "../../../packages/testing/src/rounds.ts";
+import { rounds } from "@yarrow/testing/rounds";
 import { failoverResult, runFailover } from "../src/faults/failover.ts";
 import { endAllProcesses } from "../src/servers/processes.ts";
 

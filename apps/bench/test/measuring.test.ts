@@ -1,7 +1,7 @@
 /** Tests the measurement tools: timestamps, clock ranges, quantiles and system call traces. */
 import { writeFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { LONG } from "../../../packages/testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import * as Y from "yjs";
 import { ClockSet, clocksOf } from "../src/clients/clock-ranges.ts";
 import { KEYSTROKE_ROOT, KeystrokeWriter, readStamps } from "../src/clients/keystrokes.ts";

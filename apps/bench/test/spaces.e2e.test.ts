@@ -1,6 +1,6 @@
 /** The workloads of spaces at a small size. Their speed is not judged here. */
 import { expect, it } from "vitest";
-import { sweep } from "../../../packages/testing/src/rounds.ts";
+import { sweep } from "@yarrow/testing/rounds";
 import { runService } from "../src/workloads/spaces/service.ts";
 import { SPACES_ROWS, runSpaces } from "../src/workloads/spaces/spaces.ts";
 

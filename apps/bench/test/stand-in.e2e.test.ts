@@ -1,7 +1,7 @@
 /** Runs the workloads against a correct fake server and a lossy one, to show that their checks can fail. */
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
-import { rounds } from "../../../packages/testing/src/rounds.ts";
+import { rounds } from "@yarrow/testing/rounds";
 import { chaosResult, runChaos } from "../src/faults/chaos/chaos.ts";
 import { runFolders } from "../src/faults/folders.ts";
 import { endAllProcesses } from "../src/servers/processes.ts";

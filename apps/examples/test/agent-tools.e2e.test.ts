@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { documentTools } from "../agent-tools.ts";
-import { startPeer } from "../../../packages/core/test/peers.ts";
+import { startPeer } from "@yarrow/core/test/peers.ts";
 
 it("an agent's tools edit a passage, and tell the agent why an edit failed", async () => {
   const authorize = ({ token }) => (token === "secret" ? { user: "agent", access: "write" } : undefined);

@@ -6,8 +6,8 @@ import { fileURLToPath } from "node:url";
 import { connect } from "@yarrow/core/client";
 import { collection } from "@yarrow/core/client/collection";
 import { expect, it, onTestFinished } from "vitest";
-import { temporaryFolder, until } from "../../../packages/core/test/peers.ts";
-import { launchBrowser } from "../../../packages/browsers/src/chromium.ts";
+import { temporaryFolder, until } from "@yarrow/core/test/peers.ts";
+import { launchBrowser } from "@yarrow/browsers/chromium";
 
 const examples = fileURLToPath(new URL("../", import.meta.url));
 const RECORDS = 2_000;

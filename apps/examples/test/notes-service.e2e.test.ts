@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { startNotesService } from "../notes-service.ts";
-import { temporaryFolder, until } from "../../../packages/core/test/peers.ts";
-import { connectSynced } from "../../../packages/core/test/stock-client.ts";
+import { temporaryFolder, until } from "@yarrow/core/test/peers.ts";
+import { connectSynced } from "@yarrow/core/test/stock-client.ts";
 
 it("[API14] the notes service serves notes over HTTP and to browsers, and keeps them", async () => {
   const data = temporaryFolder();

@@ -7,9 +7,9 @@ import { createInterface } from "node:readline";
 import { DatabaseSync } from "node:sqlite";
 import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
-import { syncedTab } from "../../../packages/core/test/integration/application.ts";
-import { temporaryFolder, until } from "../../../packages/core/test/peers.ts";
-import { launchBrowser } from "../../../packages/browsers/src/chromium.ts";
+import { syncedTab } from "@yarrow/core/test/integration/application.ts";
+import { temporaryFolder, until } from "@yarrow/core/test/peers.ts";
+import { launchBrowser } from "@yarrow/browsers/chromium";
 
 const examples = fileURLToPath(new URL("../", import.meta.url));
 

@@ -8,9 +8,9 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
-import { temporaryFolder, until } from "../../../packages/core/test/peers.ts";
-import { connectClient, connectSynced } from "../../../packages/core/test/stock-client.ts";
-import { sweep } from "../../../packages/testing/src/rounds.ts";
+import { temporaryFolder, until } from "@yarrow/core/test/peers.ts";
+import { connectClient, connectSynced } from "@yarrow/core/test/stock-client.ts";
+import { sweep } from "@yarrow/testing/rounds";
 
 const examples = fileURLToPath(new URL("../", import.meta.url));
 

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
-import { startPeer, temporaryFolder, until } from "../../../packages/core/test/peers.ts";
+import { startPeer, temporaryFolder, until } from "@yarrow/core/test/peers.ts";
 
 const SERVER = fileURLToPath(new URL("../service/server.mjs", import.meta.url));
 const WRITER = fileURLToPath(new URL("../service/writer.mjs", import.meta.url));

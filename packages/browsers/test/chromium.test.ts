@@ -1,7 +1,7 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { LONG } from "../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { findBrowser, launchBrowser } from "../src/chromium.ts";
 
 test("a browser starts, shows a page from loopback and runs its script", LONG, async () => {

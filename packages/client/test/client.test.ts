@@ -3,12 +3,12 @@ import { randomUUID } from "node:crypto";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { IndexeddbPersistence } from "y-indexeddb";
 import * as Y from "yjs";
-import { LONG, sweep } from "../../testing/src/rounds.ts";
-import type { Authorize } from "../../core/src/api/auth.ts";
-import type { Peer } from "../../core/src/api/peer.ts";
+import { LONG, sweep } from "@yarrow/testing/rounds";
+import type { Authorize } from "@yarrow/core/src/api/auth.ts";
+import type { Peer } from "@yarrow/core/src/api/peer.ts";
 import type { Deletion } from "../src/index.ts";
 import { COMPACT_ROWS } from "../src/wire/limits.ts";
-import { startLine, startPeer, until } from "../../core/test/peers.ts";
+import { startLine, startPeer, until } from "@yarrow/core/test/peers.ts";
 import {
   TRANSPORTS,
   Wire,
@@ -19,7 +19,7 @@ import {
   textOf,
   useTransport,
 } from "./clients.ts";
-import { useIndexedDb } from "../../core/test/indexed-db.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 
 useIndexedDb();
 

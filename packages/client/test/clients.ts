@@ -4,10 +4,10 @@ import { createServer as createHttpServer } from "node:http";
 import { connect as connectTcp, createServer } from "node:net";
 import type { AddressInfo, Socket } from "node:net";
 import { beforeEach, onTestFinished, vi } from "vitest";
-import type { Peer } from "../../core/src/api/peer.ts";
+import type { Peer } from "@yarrow/core/src/api/peer.ts";
 import { connect } from "../src/index.ts";
 import type { Client, ClientDocument, ClientOptions } from "../src/index.ts";
-import { until } from "../../core/test/peers.ts";
+import { until } from "@yarrow/core/test/peers.ts";
 
 export const TRANSPORTS = ["websocket", "http"] as const;
 

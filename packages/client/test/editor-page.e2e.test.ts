@@ -8,10 +8,10 @@ import { build } from "esbuild";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
 import * as Y from "yjs";
-import { launchBrowser } from "../../browsers/src/chromium.ts";
+import { launchBrowser } from "@yarrow/browsers/chromium";
 import type { ClientDocument, ClientOptions } from "../src/index.ts";
 import type { Outbox } from "../src/outbox.ts";
-import { startPeer } from "../../core/test/peers.ts";
+import { startPeer } from "@yarrow/core/test/peers.ts";
 import { Wire, openConnected } from "./clients.ts";
 
 /** Globals of the page. `show` mounts an editor for each document, and `show()` unmounts them. */

@@ -1,12 +1,12 @@
 import { randomUUID } from "node:crypto";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { LONG } from "../../testing/src/rounds.ts";
-import type { Authorize } from "../../core/src/api/auth.ts";
-import { ROUTES } from "../../core/src/http/route-list.ts";
+import { LONG } from "@yarrow/testing/rounds";
+import type { Authorize } from "@yarrow/core/src/api/auth.ts";
+import { ROUTES } from "@yarrow/core/src/http/route-list.ts";
 import { createFetch, sendOfflineEdits } from "../src/extras.ts";
-import { startPeer, until } from "../../core/test/peers.ts";
+import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { Wire, startClient, storedText, textOf } from "./clients.ts";
-import { useIndexedDb } from "../../core/test/indexed-db.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 
 useIndexedDb();
 

@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { onTestFinished } from "vitest";
-import type { Peer } from "../../core/src/api/peer.ts";
+import type { Peer } from "@yarrow/core/src/api/peer.ts";
 
 type Route = (
   path: string,

@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import * as Y from "yjs";
-import { createPeer } from "../../core/src/index.ts";
+import { createPeer } from "@yarrow/core";
 import * as ours from "../src/index.ts";
 
 const KEYSTROKES = 1_000;

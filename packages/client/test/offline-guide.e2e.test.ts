@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { launchBrowser } from "../../browsers/src/chromium.ts";
-import { idsOf } from "../../core/test/features/files/helpers.ts";
-import { startPeer } from "../../core/test/peers.ts";
+import { launchBrowser } from "@yarrow/browsers/chromium";
+import { idsOf } from "@yarrow/core/test/features/files/helpers.ts";
+import { startPeer } from "@yarrow/core/test/peers.ts";
 import { Wire, storedText } from "./clients.ts";
 import { authorize, put, stored } from "./collection/collections.ts";
 import { bundle, serve } from "./site.ts";

@@ -9,9 +9,9 @@ import { connect, createServer } from "node:net";
 import type { AddressInfo, Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { launchBrowser } from "../../browsers/src/chromium.ts";
+import { launchBrowser } from "@yarrow/browsers/chromium";
 import type * as library from "../src/index.ts";
-import { createPeer } from "../../core/src/index.ts";
+import { createPeer } from "@yarrow/core";
 import { bundleClient } from "./bundle.ts";
 
 const ONE_WAY_MS = 50;

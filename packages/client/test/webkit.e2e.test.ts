@@ -1,8 +1,8 @@
 /** The client's main scenarios in WebKitGTK, and the faults of storage that only WebKit has. */
 import { beforeAll, expect, it, onTestFinished } from "vitest";
-import { launchWebKit } from "../../browsers/src/webkit.ts";
-import { idsOf } from "../../core/test/features/files/helpers.ts";
-import { startPeer, temporaryFolder } from "../../core/test/peers.ts";
+import { launchWebKit } from "@yarrow/browsers/webkit";
+import { idsOf } from "@yarrow/core/test/features/files/helpers.ts";
+import { startPeer, temporaryFolder } from "@yarrow/core/test/peers.ts";
 import { TRANSPORTS, Wire, storedText } from "./clients.ts";
 import { authorize, put, stored } from "./collection/collections.ts";
 import { bundle, serve } from "./site.ts";

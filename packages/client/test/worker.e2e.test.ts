@@ -1,8 +1,8 @@
 /** The client in a Web Worker of Chromium, which has neither `document` nor `Buffer`. */
 import { expect, it, onTestFinished } from "vitest";
-import { launchBrowser } from "../../browsers/src/chromium.ts";
-import { idsOf } from "../../core/test/features/files/helpers.ts";
-import { startPeer } from "../../core/test/peers.ts";
+import { launchBrowser } from "@yarrow/browsers/chromium";
+import { idsOf } from "@yarrow/core/test/features/files/helpers.ts";
+import { startPeer } from "@yarrow/core/test/peers.ts";
 import { storedText } from "./clients.ts";
 import { authorize, put } from "./collection/collections.ts";
 import { bundle, serve } from "./site.ts";

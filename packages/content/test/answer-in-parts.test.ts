@@ -2,8 +2,8 @@
 import { WithheldUpdate, decodeStateVector } from "@yarrow/replica";
 import { expect, test } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../testing/src/rounds.ts";
-import { divideUpdate } from "../../replica/src/document/updates/update-parts.ts";
+import { LONG } from "@yarrow/testing/rounds";
+import { divideUpdate } from "@yarrow/replica/src/document/updates/update-parts.ts";
 import { EDITORS, editApart, open } from "./conflicts/bindings.ts";
 
 const AUTHORS = 25;

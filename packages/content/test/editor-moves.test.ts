@@ -8,8 +8,8 @@ import { EditorState, TextSelection } from "@tiptap/pm/state";
 import { updateYFragment } from "@tiptap/y-tiptap";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { rounds } from "../../testing/src/rounds.ts";
-import { createRandom } from "../../replica/test/document/random-edits.ts";
+import { rounds } from "@yarrow/testing/rounds";
+import { createRandom } from "@yarrow/replica/test/document/random-edits.ts";
 import { FULL, copyOf, prepare, read, write, written } from "./editor.ts";
 import { blockNote, tiptap } from "./editors.ts";
 

@@ -1,6 +1,6 @@
 /** Content that would expand far beyond its size. */
 import { describe, expect, it } from "vitest";
-import { LONG, sweep } from "../../testing/src/rounds.ts";
+import { LONG, sweep } from "@yarrow/testing/rounds";
 import { JSON_CONTAINERS_MAX, LINES_MAX } from "../src/limits.ts";
 import { FULL, written } from "./editor.ts";
 

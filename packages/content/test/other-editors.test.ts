@@ -4,7 +4,7 @@ import { defaultMarkdownParser } from "prosemirror-markdown";
 import { Schema } from "prosemirror-model";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { BLOCKNOTE } from "../src/schema/blocknote.ts";
 import { FULL, copyOf, node, paragraph, read, text, write, written } from "./editor.ts";
 import { basic, blockNote, classic, commonMark } from "./editors.ts";

@@ -2,7 +2,7 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { rounds } from "../../testing/src/rounds.ts";
+import { rounds } from "@yarrow/testing/rounds";
 import { FULL, comment, fullSchema, mention, node, read, shown, text, typed, write, written } from "./editor.ts";
 
 const RUNS = { numRuns: rounds(100) };

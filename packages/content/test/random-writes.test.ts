@@ -4,8 +4,8 @@
  */
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { rounds } from "../../testing/src/rounds.ts";
-import { createRandom } from "../../replica/test/document/random-edits.ts";
+import { rounds } from "@yarrow/testing/rounds";
+import { createRandom } from "@yarrow/replica/test/document/random-edits.ts";
 import { comment, copyOf, read, write } from "./editor.ts";
 import { blockNote, classic, tiptap } from "./editors.ts";
 

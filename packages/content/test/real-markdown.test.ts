@@ -2,7 +2,7 @@
 import * as fc from "fast-check";
 import MarkdownIt from "markdown-it";
 import { describe, expect, it } from "vitest";
-import { rounds } from "../../testing/src/rounds.ts";
+import { rounds } from "@yarrow/testing/rounds";
 import { Differences } from "../src/formats/markdown/markdown-differences.ts";
 import { applyMarkdown } from "../src/formats/markdown/markdown-edit.ts";
 import { EditorSchema } from "../src/schema/editor-schema.ts";

@@ -8,7 +8,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG, seeds } from "../../testing/src/rounds.ts";
+import { LONG, seeds } from "@yarrow/testing/rounds";
 import { CONTAINERS_MAX, CONTAINERS_PER_WRITE_MAX } from "../src/limits.ts";
 import * as thresholds from "../src/thresholds.ts";
 import { copyOf } from "./editor.ts";

@@ -4,7 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import * as Y from "yjs";
-import { createRandom } from "../../replica/test/document/random-edits.ts";
+import { createRandom } from "@yarrow/replica/test/document/random-edits.ts";
 import { FULL, comment, copyOf, paragraph, prepare, shown, text, type, write, written } from "./editor.ts";
 
 const times = (length, make) => Array.from({ length }, (_, at) => make(at));

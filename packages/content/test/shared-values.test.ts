@@ -3,7 +3,7 @@ import { withoutContainers } from "@yarrow/replica";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { mergePatch } from "../src/diff/edit-json.ts";
 import { CONTAINERS_MAX, CONTAINERS_PER_WRITE_MAX, ITEMS_MAX } from "../src/limits.ts";
 import { applySharedPatch } from "../src/shared-patch.ts";

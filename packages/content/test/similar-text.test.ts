@@ -1,8 +1,8 @@
 /** Lines and paragraphs that are equal or look alike, but are different things. */
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { seeds } from "../../testing/src/rounds.ts";
-import { createRandom } from "../../replica/test/document/random-edits.ts";
+import { seeds } from "@yarrow/testing/rounds";
+import { createRandom } from "@yarrow/replica/test/document/random-edits.ts";
 import { copyOf, paragraph, prepare, read, type, write, written } from "./editor.ts";
 
 const TEXT = { format: "text" };

@@ -1,7 +1,7 @@
 import { Transform } from "@tiptap/pm/transform";
 import { describe, expect, test } from "vitest";
 import * as Y from "yjs";
-import { seeds } from "../../testing/src/rounds.ts";
+import { seeds } from "@yarrow/testing/rounds";
 import { Differences } from "../src/formats/markdown/markdown-differences.ts";
 import { parseMarkdown } from "../src/formats/markdown/markdown-parser.ts";
 import { toJson } from "../src/model/nodes.ts";

@@ -3,7 +3,7 @@ import * as fc from "fast-check";
 import Delta from "quill-delta";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { comment, copyOf, paragraph, read, shown, text, type, typed, write, written } from "./editor.ts";
 
 const DELTA = { format: "delta" };

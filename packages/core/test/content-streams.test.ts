@@ -1,7 +1,7 @@
 import { request } from "node:http";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { STREAMS_MAX } from "../src/features/content/limits.ts";
 import { StreamSource } from "../src/features/content/stream-source.ts";
 import { startLine, startPeer, until } from "./peers.ts";

@@ -3,7 +3,7 @@ import { createServer } from "node:net";
 import type { AddressInfo } from "node:net";
 import { RELAY_DEFAULTS } from "@yarrow/relay";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { LONG } from "../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { createPeer } from "../src/peer/create-peer.ts";
 import type { Peer } from "../src/api/peer.ts";
 import type { Change, DocumentHandle } from "../src/api/documents.ts";

@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
-import { LONG } from "../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { temporaryFolder } from "./peers.ts";
 
 /** Every start pays for these. Import any other library, or the module that uses it, with `import()` on first use. */

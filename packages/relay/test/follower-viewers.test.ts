@@ -1,7 +1,7 @@
 /** Which clients a follower keeps when their Y.Doc removes redundant formatting. */
 import { expect, it, onTestFinished } from "vitest";
 import * as Y from "yjs";
-import { rivalUpdates } from "../../replica/test/engine/rivals.ts";
+import { rivalUpdates } from "@yarrow/replica/test/engine/rivals.ts";
 import { update } from "./desk.ts";
 import { Site, run } from "./site.ts";
 import { StockClient } from "./stock-client.ts";

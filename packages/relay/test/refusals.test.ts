@@ -1,7 +1,7 @@
 /** Sessions under a validation rule, over the real replica and with a simulated clock. */
 import { expect, it, onTestFinished } from "vitest";
 import * as Y from "yjs";
-import { seeds } from "../../testing/src/rounds.ts";
+import { seeds } from "@yarrow/testing/rounds";
 import { Desk, step1, step2, update } from "./desk.ts";
 import { Site, run } from "./site.ts";
 import { StockClient } from "./stock-client.ts";

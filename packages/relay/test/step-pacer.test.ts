@@ -1,7 +1,7 @@
 import { encodeFrame } from "@yarrow/protocol";
 import type { Message } from "@yarrow/protocol";
 import { describe, expect, it } from "vitest";
-import { GOLDEN } from "../../protocol/test/golden.ts";
+import { GOLDEN } from "@yarrow/protocol/test/golden.ts";
 import { StepPacer } from "../src/step-pacer.ts";
 
 type Input = Parameters<StepPacer["delayOf"]>[0];

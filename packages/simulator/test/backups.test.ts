@@ -1,6 +1,6 @@
 /** Peers that are backed up and restored as new ones, in a handful of clusters; `npm run simulate -- --backups 1000` runs many. */
 import { expect, test } from "vitest";
-import { LONG, seeds } from "../../testing/src/rounds.ts";
+import { LONG, seeds } from "@yarrow/testing/rounds";
 import { simulateBackups } from "../src/simulate-backups.ts";
 
 const CYCLES = 5;

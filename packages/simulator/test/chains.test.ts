@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { sweep } from "../../testing/src/rounds.ts";
+import { sweep } from "@yarrow/testing/rounds";
 import { simulateChain } from "../src/simulate-chain.ts";
 
 // In these seeds, a beat overtakes the documents with which a follower has just caught up. In the first two,

@@ -3,7 +3,7 @@
  * together and apart. What was deleted never comes back; nothing of the new document is lost.
  */
 import { describe, expect, test } from "vitest";
-import { LONG } from "../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import type { Browser } from "../src/browser.ts";
 import { Scene } from "./scene.ts";
 

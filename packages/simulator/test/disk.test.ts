@@ -1,6 +1,6 @@
 /** The simulated disk tracks its own corruption, so that checkers tolerate it only while it lasts. */
 import { expect, test } from "vitest";
-import { LONG } from "../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import type { SimulatedPeer } from "../src/peer.ts";
 import { Scene } from "./scene.ts";
 

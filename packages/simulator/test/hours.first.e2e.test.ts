@@ -1,6 +1,6 @@
 /** Simulates whole hours with faults. This uses every core, so single-threaded tests are in other files. */
 import { expect, test } from "vitest";
-import { rounds } from "../../testing/src/rounds.ts";
+import { rounds } from "@yarrow/testing/rounds";
 import { addCounters, createCounters, shortfallsOfRun } from "../src/counters.ts";
 import { runHours } from "../src/run-hours.ts";
 

@@ -1,7 +1,7 @@
 /** Peers on slow, distant and dropping lines. All times are simulated. */
 import { decodeFrame } from "@yarrow/protocol";
 import { describe, expect, test } from "vitest";
-import { LONG, sweep } from "../../testing/src/rounds.ts";
+import { LONG, sweep } from "@yarrow/testing/rounds";
 import type { SimulatedPeer } from "../src/peer.ts";
 import { simulateLine, simulateStar } from "../src/simulate-line.ts";
 import { FAST_LINE, Star } from "../src/star.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { IS_FULL_RUN, LONG } from "../../testing/src/rounds.ts";
+import { IS_FULL_RUN, LONG } from "@yarrow/testing/rounds";
 import { simulatePartition } from "../src/simulate-partition.ts";
 
 const SITES = IS_FULL_RUN ? ["2 2", "3 2 2", "11 2", "7 7", "16 2"] : ["2 2"];

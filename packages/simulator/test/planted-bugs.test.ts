@@ -1,7 +1,7 @@
 /** Plants a few bugs to keep `npm run simulate -- --planted` working. That command plants all of them. */
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { LONG } from "../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { PLANTED_BUGS } from "../src/planted/bugs.ts";
 import { runPlanted } from "../src/planted/run-planted.ts";
 

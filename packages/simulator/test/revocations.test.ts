@@ -1,7 +1,7 @@
 /** Revocations on slow and dropping lines. The cluster's checker fails a test if a write arrives before them. */
 import { REVOCATIONS_PREFIX } from "@yarrow/replica";
 import { expect, test } from "vitest";
-import { sweep } from "../../testing/src/rounds.ts";
+import { sweep } from "@yarrow/testing/rounds";
 import { FAST_LINE, Star } from "../src/star.ts";
 
 const POOR_LINE = { kbit: 2.4, rttMs: 5_000 };

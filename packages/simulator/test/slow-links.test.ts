@@ -1,6 +1,6 @@
 /** Seeded runs in which pastes back up on rate-limited links, while connections break and peers crash. */
 import { expect, test } from "vitest";
-import { LONG, seeds } from "../../testing/src/rounds.ts";
+import { LONG, seeds } from "@yarrow/testing/rounds";
 import { Cluster } from "../src/cluster.ts";
 import { edit } from "../src/editing.ts";
 import { checkEnd, settle } from "../src/ending.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { LONG } from "../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { PLANTED_BUGS } from "../src/planted/bugs.ts";
 import { runPlanted } from "../src/planted/run-planted.ts";
 import { simulateSwitchovers } from "../src/simulate-switchover.ts";

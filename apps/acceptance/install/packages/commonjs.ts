@@ -1,7 +1,7 @@
 /** Uses the installed package from CommonJS: in plain Node.js, and in Jest with TypeScript 5, as NestJS projects do. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { run } from "../../../../packages/testing/src/run.ts";
+import { run } from "@yarrow/testing/run";
 
 const TOOLS = ["jest@30.3.0", "ts-jest@29", "typescript@5.9.3", "@types/jest@30", "@types/node@24"];
 

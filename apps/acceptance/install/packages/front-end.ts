@@ -6,12 +6,12 @@ import { globSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { createPeer } from "../../../../packages/core/src/index.ts";
-import type { Peer } from "../../../../packages/core/src/index.ts";
-import { launchBrowser } from "../../../../packages/browsers/src/chromium.ts";
-import { FIREFOX, launchFirefox } from "../../../../packages/browsers/src/firefox.ts";
-import type { Tab } from "../../../../packages/browsers/src/firefox.ts";
-import { run } from "../../../../packages/testing/src/run.ts";
+import { createPeer } from "@yarrow/core";
+import type { Peer } from "@yarrow/core";
+import { launchBrowser } from "@yarrow/browsers/chromium";
+import { FIREFOX, launchFirefox } from "@yarrow/browsers/firefox";
+import type { Tab } from "@yarrow/browsers/firefox";
+import { run } from "@yarrow/testing/run";
 
 const root = join(import.meta.dirname, "../../../..");
 const TOOLS = [

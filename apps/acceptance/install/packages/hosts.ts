@@ -5,8 +5,8 @@ import { once } from "node:events";
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
-import { freePort } from "../../../../packages/testing/src/free-port.ts";
-import { LIMIT_MS, run } from "../../../../packages/testing/src/run.ts";
+import { freePort } from "@yarrow/testing/free-port";
+import { LIMIT_MS, run } from "@yarrow/testing/run";
 
 const TOOLS = ["next@16.5.2", "react@19", "react-dom@19", "@vercel/nft@1"];
 const SUCCESS = /the peer works/;

@@ -1,7 +1,7 @@
 /** Checks the tarball with `publint --strict` and `attw` (type declarations in every resolution mode), and checks its file list. */
 import { fileURLToPath } from "node:url";
-import { linkedFiles } from "../../../../scripts/tidy/packed-manual.ts";
-import { run } from "../../../../packages/testing/src/run.ts";
+import { linkedFiles } from "@yarrow/scripts/tidy/packed-manual.ts";
+import { run } from "@yarrow/testing/run";
 
 const root = fileURLToPath(new URL("../../../..", import.meta.url));
 

@@ -5,7 +5,7 @@ import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
-import { run, withBinaries } from "../../../../packages/testing/src/run.ts";
+import { run, withBinaries } from "@yarrow/testing/run";
 
 const root = fileURLToPath(new URL("../../../..", import.meta.url));
 const { packageManager } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as { packageManager: string };

@@ -1,7 +1,7 @@
 /** Builds the application of the guide "Build a native app" with Expo's own tools. */
 import { cpSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { run } from "../../../../packages/testing/src/run.ts";
+import { run } from "@yarrow/testing/run";
 
 const root = join(import.meta.dirname, "../../../..");
 /** The folder is the same in each run, so that the install and Metro's cache are used again. */

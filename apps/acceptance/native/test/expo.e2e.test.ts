@@ -5,12 +5,12 @@ import { once } from "node:events";
 import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import { addFile, uploads } from "../../../../packages/client/src/files.ts";
-import { Wire, startClient, storedText } from "../../../../packages/client/test/clients.ts";
-import { put } from "../../../../packages/client/test/collection/collections.ts";
-import { bytesOnDisk } from "../../../../packages/client/test/sqlite/databases.ts";
-import { storageContract } from "../../../../packages/client/test/storage/contract.ts";
-import { startPeer, temporaryFolder, until } from "../../../../packages/core/test/peers.ts";
+import { addFile, uploads } from "@yarrow/client/files";
+import { Wire, startClient, storedText } from "@yarrow/client/test/clients.ts";
+import { put } from "@yarrow/client/test/collection/collections.ts";
+import { bytesOnDisk } from "@yarrow/client/test/sqlite/databases.ts";
+import { storageContract } from "@yarrow/client/test/storage/contract.ts";
+import { startPeer, temporaryFolder, until } from "@yarrow/core/test/peers.ts";
 import { buildApp, compileWithHermes } from "./build-app.ts";
 import { openEncrypted } from "./sqlcipher.ts";
 

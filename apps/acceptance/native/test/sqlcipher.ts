@@ -5,7 +5,7 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { runInNewContext } from "node:vm";
 import { onTestFinished } from "vitest";
-import { sqliteStorage } from "../../../../packages/client/src/sqlite.ts";
+import { sqliteStorage } from "@yarrow/client/sqlite";
 import { project } from "./build-app.ts";
 
 const guide = readFileSync(join(import.meta.dirname, "../../../../docs/guides/native.md"), "utf8");

@@ -5,7 +5,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { run } from "../../../../packages/testing/src/run.ts";
+import { run } from "@yarrow/testing/run";
 
 /** Source text by path. */
 type Files = ReadonlyMap<string, string>;

@@ -5,7 +5,7 @@ import { symlinkSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { run } from "../../../../packages/testing/src/run.ts";
+import { run } from "@yarrow/testing/run";
 
 export interface Packed {
   readonly tarball: string;

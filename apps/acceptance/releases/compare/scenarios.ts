@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
-import { LIMIT_MS } from "../../../../packages/testing/src/run.ts";
+import { LIMIT_MS } from "@yarrow/testing/run";
 import { FIXED, RANDOM, judge } from "./outcomes.ts";
 import type { Plan, Sample, Verdict } from "./outcomes.ts";
 import type { Installed } from "./releases.ts";

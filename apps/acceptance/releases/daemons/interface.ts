@@ -1,8 +1,8 @@
 /** Compares today's commands, settings and routes with the `interface.json` of a release. */
 import { expect } from "vitest";
-import { ROUTES } from "../../../../packages/core/src/http/route-list.ts";
-import { CONFIG_KEYS } from "../../../peer/src/config/config-schema.ts";
-import { createProgram } from "../../../peer/src/program.ts";
+import { ROUTES } from "@yarrow/core/src/http/route-list.ts";
+import { CONFIG_KEYS } from "@yarrow/peer/src/config/config-schema.ts";
+import { createProgram } from "@yarrow/peer/src/program.ts";
 
 const including = (words) => expect.arrayContaining(words.split(" ").filter(Boolean));
 

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { createPeer, restoreBackup } from "@yarrow/core";
 import { afterAll, expect, test } from "vitest";
-import { Workbench } from "../../../peer/test/helpers/command.ts";
+import { Workbench } from "@yarrow/peer/test/helpers/command.ts";
 import { expectInterface } from "./interface.ts";
 
 const bench = new Workbench();

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { authorizeByToken, createPeer, restoreBackup } from "@yarrow/core";
 import { createApplicationKey, signToken } from "@yarrow/core/command";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
-import { Workbench, run } from "../../../peer/test/helpers/command.ts";
+import { Workbench, run } from "@yarrow/peer/test/helpers/command.ts";
 import { fixturesOf } from "./fixtures.ts";
 import { expectInterface } from "./interface.ts";
 

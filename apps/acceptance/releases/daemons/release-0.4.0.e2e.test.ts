@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { createPeer, restoreBackup } from "@yarrow/core";
 import { afterAll, expect, test } from "vitest";
-import { Workbench, run } from "../../../peer/test/helpers/command.ts";
+import { Workbench, run } from "@yarrow/peer/test/helpers/command.ts";
 import { fixturesOf } from "./fixtures.ts";
 import { expectInterface } from "./interface.ts";
 

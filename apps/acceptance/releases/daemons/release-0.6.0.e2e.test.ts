@@ -7,7 +7,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createPeer, restoreBackup } from "@yarrow/core";
 import { afterAll, expect, test } from "vitest";
-import { Workbench } from "../../../peer/test/helpers/command.ts";
+import { Workbench } from "@yarrow/peer/test/helpers/command.ts";
 import { fixturesOf } from "./fixtures.ts";
 import { expectInterface } from "./interface.ts";
 

@@ -5,9 +5,9 @@ import { gunzipSync } from "node:zlib";
 import { createPeer, restoreBackup } from "@yarrow/core";
 import type { Peer } from "@yarrow/core";
 import { afterAll, expect, test } from "vitest";
-import { CONFIG_KEYS } from "../../../peer/src/config/config-schema.ts";
-import { createProgram } from "../../../peer/src/program.ts";
-import { Workbench } from "../../../peer/test/helpers/command.ts";
+import { CONFIG_KEYS } from "@yarrow/peer/src/config/config-schema.ts";
+import { createProgram } from "@yarrow/peer/src/program.ts";
+import { Workbench } from "@yarrow/peer/test/helpers/command.ts";
 import { formOf } from "./form.ts";
 import { useRelease } from "./program.ts";
 

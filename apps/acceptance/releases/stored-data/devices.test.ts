@@ -8,13 +8,13 @@ import { IDBFactory } from "fake-indexeddb";
 import { describe, expect, it } from "vitest";
 import { isSince, readStored, releasesWith, unpackStored } from "./stored.ts";
 import { loadIndexedDb } from "./indexed-db.mjs";
-import { sweep } from "../../../../packages/testing/src/rounds.ts";
-import { settle, startPeer, temporaryFolder, until } from "../../../../packages/core/test/peers.ts";
-import { collection } from "../../../../packages/client/src/collection.ts";
-import { outbox } from "../../../../packages/client/src/outbox.ts";
-import { Wire, startClient } from "../../../../packages/client/test/clients.ts";
-import { useIndexedDb } from "../../../../packages/core/test/indexed-db.ts";
-import { bytesOnDisk, newFile, openStorage } from "../../../../packages/client/test/sqlite/databases.ts";
+import { sweep } from "@yarrow/testing/rounds";
+import { settle, startPeer, temporaryFolder, until } from "@yarrow/core/test/peers.ts";
+import { collection } from "@yarrow/client/collection";
+import { outbox } from "@yarrow/client/outbox";
+import { Wire, startClient } from "@yarrow/client/test/clients.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { bytesOnDisk, newFile, openStorage } from "@yarrow/client/test/sqlite/databases.ts";
 
 useIndexedDb();
 

@@ -4,9 +4,9 @@ import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { isSince, releasesWith, unpackStored } from "./stored.ts";
 import { PREVIOUS } from "../compare/corrections.ts";
-import { sweep } from "../../../../packages/testing/src/rounds.ts";
-import { restoreBackup } from "../../../../packages/core/src/index.ts";
-import { startPeer, temporaryFolder } from "../../../../packages/core/test/peers.ts";
+import { sweep } from "@yarrow/testing/rounds";
+import { restoreBackup } from "@yarrow/core";
+import { startPeer, temporaryFolder } from "@yarrow/core/test/peers.ts";
 
 const SOURCES = {
   "office.db": (release, data) => unpackStored(release, "office.db", join(data, "yarrow.db")),

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { deserialize } from "node:v8";
 import { describe, expect, it } from "vitest";
 import { hooksOf } from "../compare/corpus/table.mjs";
-import { startPeer, temporaryFolder } from "../../../../packages/core/test/peers.ts";
+import { startPeer, temporaryFolder } from "@yarrow/core/test/peers.ts";
 import { readStored, releasesWith, unpackStored } from "./stored.ts";
 
 describe.for(releasesWith("wiki.db"))("the wiki of %s", (release) => {

@@ -8,7 +8,7 @@ import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 import type { Browser } from "playwright-core";
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from "vitest";
-import { launchBrowser } from "../../../../packages/browsers/src/chromium.ts";
+import { launchBrowser } from "@yarrow/browsers/chromium";
 import { visit } from "./visitor.ts";
 import type { Visitor } from "./visitor.ts";
 

@@ -1,8 +1,8 @@
 /** Peers on separate machines, behind NAT and behind a real HTTP proxy, in network namespaces. */
 import { readFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
-import { Network } from "../../../bench/src/workloads/links/namespaces.ts";
-import { followGuide } from "../../../acceptance/manual/guide.ts";
+import { Network } from "@yarrow/bench/src/workloads/links/namespaces.ts";
+import { followGuide } from "@yarrow/acceptance/manual/guide.ts";
 
 function createNetwork(): Network {
   const network = new Network();

@@ -1,9 +1,9 @@
 /** Two daemons exchange real packets over a line that the kernel slows down and interrupts. */
 import { expect, onTestFinished, test } from "vitest";
-import { Network } from "../../../bench/src/workloads/links/namespaces.ts";
-import { deliveries, noise } from "../../../bench/src/workloads/links/site.ts";
-import { YarrowSite } from "../../../bench/src/workloads/links/yarrow-site.ts";
-import { makeScratch } from "../../../bench/src/scratch.ts";
+import { Network } from "@yarrow/bench/src/workloads/links/namespaces.ts";
+import { deliveries, noise } from "@yarrow/bench/src/workloads/links/site.ts";
+import { YarrowSite } from "@yarrow/bench/src/workloads/links/yarrow-site.ts";
+import { makeScratch } from "@yarrow/bench/src/scratch.ts";
 import { eventually } from "../../test/helpers/command.ts";
 
 const CHART_BYTES = 400_000;

@@ -1,9 +1,9 @@
 /** Daemons that check JWTs: revocation at linked, cut-off and restarted ones, and tokens without history. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { createApplicationKey } from "../../../../packages/core/src/auth/application-key.ts";
-import { signJwt, statusOf, syncedTab } from "../../../../packages/core/test/integration/application.ts";
-import { until } from "../../../../packages/core/test/peers.ts";
-import { LONG } from "../../../../packages/testing/src/rounds.ts";
+import { createApplicationKey } from "@yarrow/core/src/auth/application-key.ts";
+import { signJwt, statusOf, syncedTab } from "@yarrow/core/test/integration/application.ts";
+import { until } from "@yarrow/core/test/peers.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { LAYOUTS, duringPartition, startSite, userOf } from "../helpers/application-server.ts";
 import { Workbench, run } from "../helpers/command.ts";
 import { routesThatReveal } from "../helpers/deleted-word.ts";

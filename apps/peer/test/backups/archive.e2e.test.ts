@@ -4,8 +4,8 @@ import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, expect, test } from "vitest";
-import { startS3Double } from "../../../../packages/core/test/archive/object-store/s3-double.ts";
-import { startTokenService } from "../../../../packages/core/test/archive/object-store/token-service.ts";
+import { startS3Double } from "@yarrow/core/test/archive/object-store/s3-double.ts";
+import { startTokenService } from "@yarrow/core/test/archive/object-store/token-service.ts";
 import { eventually, run, Workbench } from "../helpers/command.ts";
 import { say } from "../helpers/say.ts";
 

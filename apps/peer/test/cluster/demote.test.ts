@@ -2,8 +2,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { startPeer, temporaryFolder, until } from "../../../../packages/core/test/peers.ts";
-import { LONG } from "../../../../packages/testing/src/rounds.ts";
+import { startPeer, temporaryFolder, until } from "@yarrow/core/test/peers.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { say } from "../helpers/say.ts";
 
 const isEqual = (peer) => peer.status().links.some(({ equal }) => equal);

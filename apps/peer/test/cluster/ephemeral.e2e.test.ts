@@ -2,9 +2,9 @@
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test } from "vitest";
-import { hasStaging, holdAt, startGiver } from "../../../../packages/core/test/database-transfer/transfers.ts";
-import { startPeer, until } from "../../../../packages/core/test/peers.ts";
-import { freePort } from "../../../../packages/testing/src/free-port.ts";
+import { hasStaging, holdAt, startGiver } from "@yarrow/core/test/database-transfer/transfers.ts";
+import { startPeer, until } from "@yarrow/core/test/peers.ts";
+import { freePort } from "@yarrow/testing/free-port";
 import { COMMAND, eventually, run, Running, Workbench } from "../helpers/command.ts";
 
 const bench = new Workbench();

@@ -4,7 +4,7 @@ import { readFileSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { createPeer } from "@yarrow/core";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { LONG } from "../../../../packages/testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { parseInstant } from "../../src/config/instant.ts";
 import { COMMAND, Workbench } from "../helpers/command.ts";
 import { say } from "../helpers/say.ts";

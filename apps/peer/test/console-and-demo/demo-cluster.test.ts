@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { LONG } from "../../../../packages/testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { DemoCluster } from "../../src/demo/demo-cluster.ts";
 
 it("a demo whose peers are not ready in time says which, and leaves no process behind", LONG, async () => {

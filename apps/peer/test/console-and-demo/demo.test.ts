@@ -7,7 +7,7 @@ import { once } from "node:events";
 import { createPeer } from "@yarrow/core";
 import { afterAll, describe, expect, test } from "vitest";
 import { withPeer } from "../../src/control.ts";
-import { LONG } from "../../../../packages/testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { eventually, run, Workbench } from "../helpers/command.ts";
 import type { Running } from "../helpers/command.ts";
 

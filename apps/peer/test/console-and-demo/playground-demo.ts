@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import type { Browser } from "playwright-core";
 import { afterAll, afterEach, beforeAll, expect } from "vitest";
-import { launchBrowser } from "../../../../packages/browsers/src/chromium.ts";
+import { launchBrowser } from "@yarrow/browsers/chromium";
 import { run, Workbench } from "../helpers/command.ts";
 import type { Running } from "../helpers/command.ts";
 import { Tab } from "./playground-tab.ts";

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Browser, BrowserContext, BrowserContextOptions, Locator, Page } from "playwright-core";
 import { expect } from "vitest";
-import { IS_FULL_RUN } from "../../../../packages/testing/src/rounds.ts";
+import { IS_FULL_RUN } from "@yarrow/testing/rounds";
 
 /** Kept after the test, for people to look at. */
 const PICTURES = fileURLToPath(new URL("../../../../test-results/playground/", import.meta.url));

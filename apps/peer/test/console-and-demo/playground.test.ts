@@ -3,7 +3,7 @@
  * keeps a picture of each step in test-results/playground.
  */
 import { describe, expect, test } from "vitest";
-import { LONG } from "../../../../packages/testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { allEqual, demo, expectSoon, oneText, openTab, PEERS, textOnDisk, usePlayground } from "./playground-demo.ts";
 
 usePlayground();

@@ -1,11 +1,11 @@
 /** `yarrow conflicts` on a peer that cannot read all of them. */
 import { expect, test } from "vitest";
-import { repairFolder } from "../../../../packages/core/src/repair/repair-folder.ts";
-import { edit, offlineUser } from "../../../../packages/core/test/features/conflicts/outage.ts";
-import { settle, startPeer } from "../../../../packages/core/test/peers.ts";
-import { pageWith, saleOf, stoppedShop } from "../../../../packages/core/test/repair/shop.ts";
-import { overwrite } from "../../../../packages/core/test/repair/sites.ts";
-import { LONG } from "../../../../packages/testing/src/rounds.ts";
+import { repairFolder } from "@yarrow/core/src/repair/repair-folder.ts";
+import { edit, offlineUser } from "@yarrow/core/test/features/conflicts/outage.ts";
+import { settle, startPeer } from "@yarrow/core/test/peers.ts";
+import { pageWith, saleOf, stoppedShop } from "@yarrow/core/test/repair/shop.ts";
+import { overwrite } from "@yarrow/core/test/repair/sites.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { run } from "../helpers/command.ts";
 
 const setDose = (dose) => (doc) => {

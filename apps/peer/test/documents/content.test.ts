@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createPeer } from "@yarrow/core";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { LONG } from "../../../../packages/testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { readEditorSchema } from "../../src/serve/read-editor-schema.ts";
 import { say } from "../helpers/say.ts";
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { createPeer } from "@yarrow/core";
 import type { Peer } from "@yarrow/core";
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
-import { LONG } from "../../../../packages/testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { parseInstant } from "../../src/config/instant.ts";
 import { say } from "../helpers/say.ts";
 

@@ -1,7 +1,7 @@
 import { createPeer } from "@yarrow/core";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { LONG } from "../../../../packages/testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { withPeer } from "../../src/control.ts";
 import { deleteRecords, findRecords } from "../../src/records/delete-records.ts";
 import { run, Workbench } from "../helpers/command.ts";

@@ -5,7 +5,7 @@ import { connectControl } from "@yarrow/core/command";
 import { parse } from "csv-parse/sync";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../packages/testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { readText } from "../../src/records/read-text.ts";
 import { run, Workbench } from "../helpers/command.ts";
 import { say } from "../helpers/say.ts";

@@ -2,9 +2,9 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { connectControl } from "@yarrow/core/command";
-import { SECRET } from "../../../../packages/core/test/features/consumers/receiver.ts";
-import { caller, readSigned, statusOf } from "../../../../packages/core/test/integration/application.ts";
-import { IS_FULL_RUN } from "../../../../packages/testing/src/rounds.ts";
+import { SECRET } from "@yarrow/core/test/features/consumers/receiver.ts";
+import { caller, readSigned, statusOf } from "@yarrow/core/test/integration/application.ts";
+import { IS_FULL_RUN } from "@yarrow/testing/rounds";
 import { eventually } from "./command.ts";
 import { serve } from "./spaces-daemon.ts";
 

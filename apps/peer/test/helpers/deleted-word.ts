@@ -1,6 +1,6 @@
 /** Looks for deleted text in the answers of every route that a daemon's OpenAPI description lists. */
 import { expect } from "vitest";
-import { until } from "../../../../packages/core/test/peers.ts";
+import { until } from "@yarrow/core/test/peers.ts";
 import { userOf } from "./application-server.ts";
 
 const WORD = "DELETEDWORD";

@@ -1,9 +1,9 @@
 /** The daemon with an application's URLs. The rules themselves are tested in packages/core/test/integration. */
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { SECRET } from "../../../../packages/core/test/features/consumers/receiver.ts";
-import { openTab, startApplication, syncedTab } from "../../../../packages/core/test/integration/application.ts";
-import { until } from "../../../../packages/core/test/peers.ts";
+import { SECRET } from "@yarrow/core/test/features/consumers/receiver.ts";
+import { openTab, startApplication, syncedTab } from "@yarrow/core/test/integration/application.ts";
+import { until } from "@yarrow/core/test/peers.ts";
 import { Workbench, run } from "../helpers/command.ts";
 
 const bench = new Workbench();

@@ -2,8 +2,8 @@
 import { HocuspocusProvider } from "@hocuspocus/provider";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import * as Y from "yjs";
-import { openTab, statusOf, syncedTab } from "../../../../packages/core/test/integration/application.ts";
-import { until } from "../../../../packages/core/test/peers.ts";
+import { openTab, statusOf, syncedTab } from "@yarrow/core/test/integration/application.ts";
+import { until } from "@yarrow/core/test/peers.ts";
 import { LAYOUTS, duringPartition, startSite, startWiki, userOf } from "../helpers/application-server.ts";
 import { asJson, asMarkdown, asUpdate, reply } from "../helpers/application-server.ts";
 import { Workbench } from "../helpers/command.ts";

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { byName, SECRET, startReceiver } from "../../../../packages/core/test/features/consumers/receiver.ts";
+import { byName, SECRET, startReceiver } from "@yarrow/core/test/features/consumers/receiver.ts";
 import { eventually, run, Workbench } from "../helpers/command.ts";
 
 const bench = new Workbench();

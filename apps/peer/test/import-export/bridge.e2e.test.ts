@@ -9,7 +9,7 @@ import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
-import { ProviderSocket } from "../../../../packages/core/test/provider-socket.ts";
+import { ProviderSocket } from "@yarrow/core/test/provider-socket.ts";
 import { Bridge } from "../../src/bridge/bridge.ts";
 import type { BridgeOptions } from "../../src/bridge/bridge.ts";
 import { eventually, Workbench } from "../helpers/command.ts";

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import * as Y from "yjs";
-import { startPeer, temporaryFolder } from "../../../../packages/core/test/peers.ts";
+import { startPeer, temporaryFolder } from "@yarrow/core/test/peers.ts";
 import { say } from "../helpers/say.ts";
 
 function typed(...words) {

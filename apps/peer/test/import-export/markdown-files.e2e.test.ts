@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { createPeer, settled } from "@yarrow/core";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { COMMAND, Workbench, eventually, run } from "../helpers/command.ts";
-import { followGuide } from "../../../acceptance/manual/guide.ts";
+import { followGuide } from "@yarrow/acceptance/manual/guide.ts";
 
 const FILES = 300;
 const bench = new Workbench();

@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, readdirSync, symlinkSync, writeFileSync } from
 import { dirname, join, relative } from "node:path";
 import { createPeer } from "@yarrow/core";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { LONG } from "../../../../packages/testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { Workbench } from "../helpers/command.ts";
 import { say } from "../helpers/say.ts";
 

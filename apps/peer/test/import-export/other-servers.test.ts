@@ -9,7 +9,7 @@ import Database from "better-sqlite3";
 import { ClassicLevel } from "classic-level";
 import { afterAll, expect, test } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../packages/testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { KINDS, findStore } from "../../src/transfer/from/formats.ts";
 import { readStore } from "../../src/transfer/from/read-store.ts";
 import { copyInto, createScratch } from "../../src/transfer/from/scratch.ts";

@@ -4,7 +4,7 @@ import { closeSync, constants, openSync, readSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
 import { afterAll, describe, expect, test } from "vitest";
-import { LONG } from "../../../../packages/testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { LOG_WAITING_BYTES_MAX, LogOutput } from "../../src/log-output.ts";
 import { COMMAND, Workbench } from "../helpers/command.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { startPeer } from "../../../../packages/core/test/peers.ts";
+import { startPeer } from "@yarrow/core/test/peers.ts";
 import { withProcessMetrics } from "../../src/serve/process-metrics.ts";
 
 test("[OPS1] the daemon adds the metrics of its process, and is not ready before it has a peer", async () => {

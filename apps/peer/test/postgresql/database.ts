@@ -10,8 +10,8 @@ import { join } from "node:path";
 import { HocuspocusProvider } from "@hocuspocus/provider";
 import { Pool } from "pg";
 import { afterAll, beforeAll, onTestFinished, vi } from "vitest";
-import { freePort } from "../../../../packages/testing/src/free-port.ts";
-import { temporaryFolder } from "../../../../packages/core/test/peers.ts";
+import { freePort } from "@yarrow/testing/free-port";
+import { temporaryFolder } from "@yarrow/core/test/peers.ts";
 
 export const USERS = ["ann", "bob", "cy"];
 const GUIDE = readFileSync(join(import.meta.dirname, "../../../../docs/guides/own-database.md"), "utf8");

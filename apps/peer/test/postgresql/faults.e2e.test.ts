@@ -5,9 +5,9 @@
  */
 import { beforeAll, expect, onTestFailed, test } from "vitest";
 import * as Y from "yjs";
-import { Random } from "../../../../packages/core/test/faults/random.ts";
-import { until } from "../../../../packages/core/test/peers.ts";
-import { ERASURE_STEP } from "../../../../packages/protocol/src/index.ts";
+import { Random } from "@yarrow/core/test/faults/random.ts";
+import { until } from "@yarrow/core/test/peers.ts";
+import { ERASURE_STEP } from "@yarrow/protocol";
 import { DELETING_STORE, EMPTY_ANSWER, USERS, createPage, db, openTab, rowOf, usePostgres } from "./database.ts";
 import { startInstances } from "./instances.ts";
 

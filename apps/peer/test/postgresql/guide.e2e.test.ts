@@ -6,11 +6,11 @@ import { promisify } from "node:util";
 import { Server } from "@hocuspocus/server";
 import { expect, onTestFinished, test } from "vitest";
 import * as Y from "yjs";
-import { freePort } from "../../../../packages/testing/src/free-port.ts";
-import { byName } from "../../../../packages/core/test/features/consumers/receiver.ts";
-import { Random } from "../../../../packages/core/test/faults/random.ts";
-import { startPeer, until } from "../../../../packages/core/test/peers.ts";
-import { seeds } from "../../../../packages/testing/src/rounds.ts";
+import { freePort } from "@yarrow/testing/free-port";
+import { byName } from "@yarrow/core/test/features/consumers/receiver.ts";
+import { Random } from "@yarrow/core/test/faults/random.ts";
+import { startPeer, until } from "@yarrow/core/test/peers.ts";
+import { seeds } from "@yarrow/testing/rounds";
 import { DELETING_STORE, EMPTY_ANSWER, USERS } from "./database.ts";
 import { createPage, databaseUrl, db, installGuide, openTab, rowOf, usePostgres } from "./database.ts";
 

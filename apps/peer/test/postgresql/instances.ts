@@ -6,8 +6,8 @@ import { writeFileSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import { temporaryFolder } from "../../../../packages/core/test/peers.ts";
-import { freePort } from "../../../../packages/testing/src/free-port.ts";
+import { temporaryFolder } from "@yarrow/core/test/peers.ts";
+import { freePort } from "@yarrow/testing/free-port";
 import { databaseUrl, installGuide } from "./database.ts";
 
 /** Lets the test call the peer's methods. */

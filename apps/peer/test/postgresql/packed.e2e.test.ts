@@ -1,7 +1,7 @@
 /** The server of docs/guides/own-database.md, with the packed files and only what that page installs. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { followGuide } from "../../../acceptance/manual/guide.ts";
+import { followGuide } from "@yarrow/acceptance/manual/guide.ts";
 import { USERS, createPage, databaseUrl, rowOf, usePostgres } from "./database.ts";
 
 usePostgres();

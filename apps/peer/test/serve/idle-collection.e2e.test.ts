@@ -10,7 +10,7 @@ import { exposedGc } from "../../src/serve/v8-flags.ts";
 // The daemon's other flags would affect every test that shares this process.
 setFlagsFromString("--expose-gc");
 
-const COLLECTOR = new URL("../../../../packages/core/src/base/memory/idle-gc.ts", import.meta.url).href;
+const COLLECTOR = import.meta.resolve("@yarrow/core/src/base/memory/idle-gc.ts");
 
 const COMMITTED: Fact = { kind: "committed", documents: 1, updates: 1, bytes: 1, rows: 1 };
 

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { METRICS } from "../../../../packages/core/src/metrics/metrics.ts";
+import { METRICS } from "@yarrow/core/src/metrics/metrics.ts";
 import { run, Workbench } from "../helpers/command.ts";
 
 const bench = new Workbench();

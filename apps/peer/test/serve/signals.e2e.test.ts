@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { sweep } from "../../../../packages/testing/src/rounds.ts";
+import { sweep } from "@yarrow/testing/rounds";
 import { COMMAND, eventually, run, Workbench } from "../helpers/command.ts";
 
 const bench = new Workbench();

@@ -16,7 +16,7 @@ import { isDeepStrictEqual } from "node:util";
 import { connect } from "@yarrow/core/client";
 import { createFetch } from "@yarrow/core/client/extras";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { SECRET, startReceiver } from "../../../../packages/core/test/features/consumers/receiver.ts";
+import { SECRET, startReceiver } from "@yarrow/core/test/features/consumers/receiver.ts";
 import { eventually, Workbench } from "../helpers/command.ts";
 import { OldServer } from "../helpers/old-server.ts";
 import { say } from "../helpers/say.ts";

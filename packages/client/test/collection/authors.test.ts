@@ -1,11 +1,11 @@
 /** The authors of records that devices, tabs and the APIs write together. */
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG, seeds } from "../../../testing/src/rounds.ts";
-import { randomOf } from "../../../content/test/stream-documents.ts";
-import { call, cut, edit, tab } from "../../../core/test/features/versions/helpers.ts";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { settle, startLine, startPeer, until } from "../../../core/test/peers.ts";
+import { LONG, seeds } from "@yarrow/testing/rounds";
+import { randomOf } from "@yarrow/content/test/stream-documents.ts";
+import { call, cut, edit, tab } from "@yarrow/core/test/features/versions/helpers.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { settle, startLine, startPeer, until } from "@yarrow/core/test/peers.ts";
 import { Wire } from "../clients.ts";
 import { authorize, loadPumps, stored } from "./collections.ts";
 

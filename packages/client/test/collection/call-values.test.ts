@@ -1,6 +1,6 @@
 /** A call that waits takes its argument's value when it is made. */
 import { expect, it, onTestFinished, vi } from "vitest";
-import { startPeer } from "../../../core/test/peers.ts";
+import { startPeer } from "@yarrow/core/test/peers.ts";
 import { createFetch } from "../../src/extras.ts";
 import { authorize, openPumps, stored } from "./collections.ts";
 

@@ -1,7 +1,7 @@
 /** What a restart asks a peer about many stored rows. A new client is a new page. */
 import { expect, it, onTestFinished, vi } from "vitest";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { startPeer } from "../../../core/test/peers.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { startPeer } from "@yarrow/core/test/peers.ts";
 import { EndCheckpoints } from "../../src/collection/store/end-checkpoints.ts";
 import { browserStorage } from "../../src/storage/indexed-db.ts";
 import { UserStorage } from "../../src/storage/user-storage.ts";

@@ -4,15 +4,15 @@ import { createServer } from "node:http";
 import { json } from "node:stream/consumers";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
-import { createApplicationKey } from "../../../core/src/auth/application-key.ts";
-import { signToken } from "../../../core/src/auth/sign-token.ts";
-import { authorizeByToken } from "../../../core/src/auth/token-authorize.ts";
+import { LONG } from "@yarrow/testing/rounds";
+import { createApplicationKey } from "@yarrow/core/src/auth/application-key.ts";
+import { signToken } from "@yarrow/core/src/auth/sign-token.ts";
+import { authorizeByToken } from "@yarrow/core/src/auth/token-authorize.ts";
 import { PUSH_RESPONSE_BYTES } from "../../src/wire/collection-limits.ts";
 import { collection } from "../../src/collection.ts";
 import { HELD_POLLS_MAX } from "../../src/wire/limits.ts";
 import { Wire, startClient, useTransport } from "../clients.ts";
-import { rootsEqual, startLine, startPeer, until } from "../../../core/test/peers.ts";
+import { rootsEqual, startLine, startPeer, until } from "@yarrow/core/test/peers.ts";
 import {
   authorize,
   fill,

@@ -1,15 +1,15 @@
 /** Test helpers: peers that serve collections, and devices whose network can be cut. */
 import { onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
-import type { Authorize } from "../../../core/src/api/auth.ts";
-import type { Peer } from "../../../core/src/api/peer.ts";
+import type { Authorize } from "@yarrow/core/src/api/auth.ts";
+import type { Peer } from "@yarrow/core/src/api/peer.ts";
 import { collection } from "../../src/collection.ts";
 import type { Collection, CollectionOptions } from "../../src/collection.ts";
 import type { ClientOptions } from "../../src/index.ts";
 import { browserStorage } from "../../src/storage/indexed-db.ts";
 import { UserStorage, privateDatabase } from "../../src/storage/user-storage.ts";
 import { Wire, startClient } from "../clients.ts";
-import { until } from "../../../core/test/peers.ts";
+import { until } from "@yarrow/core/test/peers.ts";
 
 type DeviceOptions = Partial<ClientOptions> & CollectionOptions;
 

@@ -1,8 +1,8 @@
 /** New records that several tabs, documents or sites have a part in. */
 import { expect, it, vi } from "vitest";
 import * as Y from "yjs";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { settle, startLine, startPeer, until } from "../../../core/test/peers.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { settle, startLine, startPeer, until } from "@yarrow/core/test/peers.ts";
 import { writersOf } from "../../src/collection/updates.ts";
 import { Wire, startClient } from "../clients.ts";
 import { authorize, base64, goOffline, inStore, loadPumps, post, put, shown, stateOf, stored } from "./collections.ts";

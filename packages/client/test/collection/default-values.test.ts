@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { runInThisContext } from "node:vm";
 import { expect, test } from "vitest";
-import { startPeer } from "../../../core/test/peers.ts";
+import { startPeer } from "@yarrow/core/test/peers.ts";
 import { authorize, goOffline, put } from "./collections.ts";
 
 const guide = readFileSync(new URL("../../../../docs/guides/model-your-data.md", import.meta.url), "utf8");

@@ -1,7 +1,7 @@
 /** The user deletes a record that no peer has had, and whose document has taken its patches. */
 import { describe, expect, it } from "vitest";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { startPeer, until } from "../../../core/test/peers.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { outbox } from "../../src/outbox.ts";
 import { startClient } from "../clients.ts";
 import { BACKENDS } from "../storage/backends.ts";

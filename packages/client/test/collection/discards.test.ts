@@ -1,9 +1,9 @@
 /** Records that are discarded or deleted while a document has their patches. */
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { settle, startPeer, until } from "../../../core/test/peers.ts";
+import { LONG } from "@yarrow/testing/rounds";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { settle, startPeer, until } from "@yarrow/core/test/peers.ts";
 import { mayBeSaved } from "../../src/collection/edits/attempts.ts";
 import { outbox } from "../../src/outbox.ts";
 import { Wire, storedText, textOf } from "../clients.ts";

@@ -1,9 +1,9 @@
 /** Lists that are sorted without case and accents. */
 import { expect, it, onTestFinished, vi } from "vitest";
-import { LONG, seeds } from "../../../testing/src/rounds.ts";
-import { Random } from "../../../core/test/faults/random.ts";
-import { get } from "../../../core/test/features/records/requests.ts";
-import { startPeer } from "../../../core/test/peers.ts";
+import { LONG, seeds } from "@yarrow/testing/rounds";
+import { Random } from "@yarrow/core/test/faults/random.ts";
+import { get } from "@yarrow/core/test/features/records/requests.ts";
+import { startPeer } from "@yarrow/core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
 import { authorize, loadPumps, put } from "./collections.ts";
 

@@ -1,8 +1,8 @@
 /** Records whose open document hears of a change before their list does. */
 import { expect, it, vi } from "vitest";
 import * as Y from "yjs";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { settle, startPeer, until } from "../../../core/test/peers.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { settle, startPeer, until } from "@yarrow/core/test/peers.ts";
 import { Wire, startClient } from "../clients.ts";
 import { authorize, intercept, keptValues, loadPumps, put, shown, stored } from "./collections.ts";
 

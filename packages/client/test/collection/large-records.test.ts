@@ -1,11 +1,11 @@
 /** Records that stay loaded on the device, and whose fields the peer follows. */
 import { expect, it, vi } from "vitest";
 import * as Y from "yjs";
-import { seeds } from "../../../testing/src/rounds.ts";
-import { settle, startPeer, until } from "../../../core/test/peers.ts";
-import { Layout } from "../../../replica/src/document/structs/layout.ts";
-import { PlainFields } from "../../../replica/src/document/edits/plain-fields.ts";
-import { createRandom } from "../../../replica/test/document/random-edits.ts";
+import { seeds } from "@yarrow/testing/rounds";
+import { settle, startPeer, until } from "@yarrow/core/test/peers.ts";
+import { Layout } from "@yarrow/replica/src/document/structs/layout.ts";
+import { PlainFields } from "@yarrow/replica/src/document/edits/plain-fields.ts";
+import { createRandom } from "@yarrow/replica/test/document/random-edits.ts";
 import { borrow } from "../../src/collection/loaded.ts";
 import { applyPatch } from "../../src/collection/patch.ts";
 import { applyDifference, load, mergeStates, record } from "../../src/collection/updates.ts";

@@ -1,8 +1,8 @@
 /** A collection at its limit. */
 import { expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { RECORDS_MAX } from "../../src/wire/collection-limits.ts";
-import { startPeer, until } from "../../../core/test/peers.ts";
+import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { authorize, fill, loadPumps, openPumps, put, shown } from "./collections.ts";
 
 it("[COL4] refuses a prefix with too many records, until it has fewer", LONG, async () => {

@@ -1,8 +1,8 @@
 /** Several lists of one client, their order, and when they publish. */
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { startPeer, until } from "../../../core/test/peers.ts";
+import { LONG } from "@yarrow/testing/rounds";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
 import { engineOf } from "../../src/collection/engine/engine.ts";
 import { readPages } from "../../src/collection/store/stored-rows.ts";

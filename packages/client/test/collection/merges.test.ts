@@ -2,11 +2,11 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
-import { restoreBackup } from "../../../core/src/backup/offline.ts";
+import { LONG } from "@yarrow/testing/rounds";
+import { restoreBackup } from "@yarrow/core/src/backup/offline.ts";
 import { Wire } from "../clients.ts";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../../../core/test/peers.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "@yarrow/core/test/peers.ts";
 import { authorize, base64, goOffline, loadPumps, openPumps, post, put, shown, stored } from "./collections.ts";
 
 useIndexedDb();

@@ -2,8 +2,8 @@
 import { IDBObjectStore } from "fake-indexeddb";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { sendOfflineEdits } from "../../src/extras.ts";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { startPeer, until } from "../../../core/test/peers.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { authorize, goOffline, loadPumps, openPumps, put, shown, stored } from "./collections.ts";
 
 useIndexedDb();

@@ -1,7 +1,7 @@
 /** Calls and tokens of a list, beside the client's other lists. */
 import { expect, it } from "vitest";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { settle, startPeer, until } from "../../../core/test/peers.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { settle, startPeer, until } from "@yarrow/core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
 import { Wire } from "../clients.ts";
 import { authorize, intercept, keptValues, loadPumps, openPumps, put, shown, stored } from "./collections.ts";

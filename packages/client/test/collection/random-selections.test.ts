@@ -1,11 +1,11 @@
 /** Devices with overlapping selections go offline, reload and move between cut-off peers. The seed fixes their actions. */
 import { setMaxListeners } from "node:events";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { LONG, seeds } from "../../../testing/src/rounds.ts";
-import { randomOf } from "../../../content/test/stream-documents.ts";
-import { heal } from "../../../core/test/features/conflicts/outage.ts";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { settle, startLine, until } from "../../../core/test/peers.ts";
+import { LONG, seeds } from "@yarrow/testing/rounds";
+import { randomOf } from "@yarrow/content/test/stream-documents.ts";
+import { heal } from "@yarrow/core/test/features/conflicts/outage.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { settle, startLine, until } from "@yarrow/core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
 import { Wire, startClient } from "../clients.ts";
 import { authorize, put, stored } from "./collections.ts";

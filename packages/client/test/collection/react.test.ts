@@ -6,8 +6,8 @@ import { collection } from "../../src/collection.ts";
 import { forget } from "../../src/outbox.ts";
 import { useCollection, useDocument, useFileUrl, useOutbox } from "../../src/react.ts";
 import { Wire, startClient } from "../clients.ts";
-import { emulateDom } from "../../../core/test/emulated-dom.ts";
-import { startPeer, until } from "../../../core/test/peers.ts";
+import { emulateDom } from "@yarrow/core/test/emulated-dom.ts";
+import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { authorize, put } from "./collections.ts";
 
 function Table({ client }) {

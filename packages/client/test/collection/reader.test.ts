@@ -3,7 +3,7 @@ import { ReadableDocument, encodeCopy } from "@yarrow/replica";
 import { create, oneOf, uint32 } from "lib0/prng";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { rounds } from "../../../testing/src/rounds.ts";
+import { rounds } from "@yarrow/testing/rounds";
 import { readRoot } from "../../src/collection/reader.ts";
 import { load } from "../../src/collection/updates.ts";
 import { valueOf } from "../../src/collection/values.ts";

@@ -1,10 +1,10 @@
 /** Devices that hold the last copy of their records, at a peer of another cluster. */
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
-import { restoreBackup, restorePast } from "../../../core/src/backup/offline.ts";
-import { startPeer, temporaryFolder } from "../../../core/test/peers.ts";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
+import { LONG } from "@yarrow/testing/rounds";
+import { restoreBackup, restorePast } from "@yarrow/core/src/backup/offline.ts";
+import { startPeer, temporaryFolder } from "@yarrow/core/test/peers.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 import { authorize, goOffline, loadPumps, put, shown, stored } from "./collections.ts";
 
 useIndexedDb();

@@ -1,8 +1,8 @@
 /** Changes that a peer refuses. */
 import { expect, it, onTestFinished, vi } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { startPeer, until } from "../../../core/test/peers.ts";
+import { LONG } from "@yarrow/testing/rounds";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { addFile, uploads } from "../../src/files.ts";
 import { authorize, goOffline, loadPumps, openPumps, put, shown, stored } from "./collections.ts";
 

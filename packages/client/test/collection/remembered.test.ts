@@ -2,9 +2,9 @@
 import { IDBObjectStore } from "fake-indexeddb";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { settle, startPeer, until } from "../../../core/test/peers.ts";
+import { LONG } from "@yarrow/testing/rounds";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { settle, startPeer, until } from "@yarrow/core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
 import { outbox } from "../../src/outbox.ts";
 import { Wire, startClient } from "../clients.ts";

@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { runInThisContext } from "node:vm";
 import { expect, test } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
-import { cut, heal } from "../../../core/test/features/conflicts/outage.ts";
-import { settle, startLine, startPeer } from "../../../core/test/peers.ts";
+import { LONG } from "@yarrow/testing/rounds";
+import { cut, heal } from "@yarrow/core/test/features/conflicts/outage.ts";
+import { settle, startLine, startPeer } from "@yarrow/core/test/peers.ts";
 import { authorize, goOffline, put, stored } from "./collections.ts";
 
 const guide = readFileSync(new URL("../../../../docs/guides/model-your-data.md", import.meta.url), "utf8");

@@ -1,9 +1,9 @@
 /** The rows that the collections of a device share. A new client is a new page or tab. */
 import { IDBObjectStore } from "fake-indexeddb";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { settle, startPeer, until } from "../../../core/test/peers.ts";
+import { LONG } from "@yarrow/testing/rounds";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { settle, startPeer, until } from "@yarrow/core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
 import { unsentRecords } from "../../src/collection/views/unsent.ts";
 import { Wire } from "../clients.ts";

@@ -1,10 +1,10 @@
 /** Collections with `where`, and what a device does without the names that it has not been sent. */
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
-import { cut, heal } from "../../../core/test/features/conflicts/outage.ts";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { settle, startLine, startPeer, until } from "../../../core/test/peers.ts";
+import { LONG } from "@yarrow/testing/rounds";
+import { cut, heal } from "@yarrow/core/test/features/conflicts/outage.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { settle, startLine, startPeer, until } from "@yarrow/core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
 import { addFile, uploads } from "../../src/files.ts";
 import { outbox } from "../../src/outbox.ts";

@@ -1,7 +1,7 @@
 /** What a call is based on, depending on what its list has shown. A new client is a new page. */
 import { expect, it, onTestFinished, vi } from "vitest";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { settle, startPeer, until } from "../../../core/test/peers.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { settle, startPeer, until } from "@yarrow/core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
 import { EARLY_PATCH_MS } from "../../src/wire/collection-limits.ts";
 import { authorize, goOffline, intercept, keptValues, loadPumps, openPumps, put } from "./collections.ts";

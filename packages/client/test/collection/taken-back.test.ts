@@ -1,7 +1,7 @@
 /** Refused changes that their user takes back, and what the outbox shows of them. */
 import { expect, it, onTestFinished, vi } from "vitest";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { startPeer, until } from "../../../core/test/peers.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { outbox } from "../../src/outbox.ts";
 import { authorize, goOffline, inStore, intercept, loadPumps, openPumps } from "./collections.ts";
 import { post, put, shown, stored } from "./collections.ts";

@@ -1,7 +1,7 @@
 /** The total of a first load. */
 import { expect, it } from "vitest";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { startPeer, until } from "../../../core/test/peers.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
 import { forget } from "../../src/outbox.ts";
 import { PULL_RECORDS } from "../../src/wire/collection-limits.ts";

@@ -1,11 +1,11 @@
 /** What travels between a device and a peer: joined edits, short writes, differences, and the first sync. */
 import { describe, expect, it, vi } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
-import { JSON_VALUES_MAX } from "../../../core/src/base/limits.ts";
+import { LONG } from "@yarrow/testing/rounds";
+import { JSON_VALUES_MAX } from "@yarrow/core/src/base/limits.ts";
 import { Wire } from "../clients.ts";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { rootsEqual, startLine, startPeer, until } from "../../../core/test/peers.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { rootsEqual, startLine, startPeer, until } from "@yarrow/core/test/peers.ts";
 import {
   authorize,
   base64,

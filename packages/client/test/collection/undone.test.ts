@@ -1,7 +1,7 @@
 /** Offline patches that their user takes back. */
 import { expect, it, onTestFinished, vi } from "vitest";
-import { startPeer, until } from "../../../core/test/peers.ts";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
+import { startPeer, until } from "@yarrow/core/test/peers.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 import { authorize, goOffline, put, stored } from "./collections.ts";
 
 useIndexedDb();

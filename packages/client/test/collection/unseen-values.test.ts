@@ -1,7 +1,7 @@
 /** Patches for records that the first sync has not brought yet. */
 import { expect, it, onTestFinished, vi } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
-import { startPeer } from "../../../core/test/peers.ts";
+import { LONG } from "@yarrow/testing/rounds";
+import { startPeer } from "@yarrow/core/test/peers.ts";
 import { authorize, openPumps, put, shown, stored } from "./collections.ts";
 
 const BEFORE = {

@@ -4,8 +4,8 @@ import { collection } from "../../src/collection.ts";
 import { unsentRecords } from "../../src/collection/views/unsent.ts";
 import { OUTBOX_PREFIXES_MAX } from "../../src/wire/collection-limits.ts";
 import { startClient } from "../clients.ts";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { startPeer, until } from "../../../core/test/peers.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { authorize, goOffline, inStore, loadPumps, openPumps, put, shown, stateOf, stored } from "./collections.ts";
 
 useIndexedDb();

@@ -1,9 +1,9 @@
 /** A device has content that its peer lacks, and its user may only read. */
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { restoreBackup } from "../../../core/src/backup/offline.ts";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { settle, startPeer, temporaryFolder, until } from "../../../core/test/peers.ts";
+import { restoreBackup } from "@yarrow/core/src/backup/offline.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { settle, startPeer, temporaryFolder, until } from "@yarrow/core/test/peers.ts";
 import { intercept, loadPumps, put, shown, stored } from "./collections.ts";
 
 useIndexedDb();

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { REAL_DELETIONS, RIVALS, rivalUpdates } from "../../../replica/test/engine/rivals.ts";
+import { REAL_DELETIONS, RIVALS, rivalUpdates } from "@yarrow/replica/test/engine/rivals.ts";
 import { Acknowledgements } from "../../src/document/acknowledgements.ts";
 
 it("settles exactly the edits before the first one that has not been echoed, in any order of echoes", () => {

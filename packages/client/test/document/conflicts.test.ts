@@ -1,6 +1,6 @@
 /** The client learns of the conflicts of its documents. */
 import { describe, expect, it } from "vitest";
-import { LONG, sweep } from "../../../testing/src/rounds.ts";
+import { LONG, sweep } from "@yarrow/testing/rounds";
 import {
   PLAN,
   MARKDOWN,
@@ -9,8 +9,8 @@ import {
   orphan,
   removeRoof,
   typing,
-} from "../../../core/test/features/conflicts/outage.ts";
-import { startLine, startPeer, until } from "../../../core/test/peers.ts";
+} from "@yarrow/core/test/features/conflicts/outage.ts";
+import { startLine, startPeer, until } from "@yarrow/core/test/peers.ts";
 import { TRANSPORTS, Wire, openConnected, useTransport } from "../clients.ts";
 
 /** Records the number of conflicts at each event. */

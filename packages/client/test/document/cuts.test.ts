@@ -7,12 +7,12 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import * as prng from "lib0/prng";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import type { Peer } from "../../../core/src/api/peer.ts";
-import { LONG, seeds } from "../../../testing/src/rounds.ts";
+import type { Peer } from "@yarrow/core/src/api/peer.ts";
+import { LONG, seeds } from "@yarrow/testing/rounds";
 import type { ClientDocument } from "../../src/index.ts";
-import { startPeer, until } from "../../../core/test/peers.ts";
+import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { TRANSPORTS, Wire, startClient, storedText, textOf, useTransport } from "../clients.ts";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 
 useIndexedDb();
 

@@ -2,9 +2,9 @@
 import { expect, it } from "vitest";
 import * as Y from "yjs";
 import { Awareness, encodeAwarenessUpdate } from "y-protocols/awareness";
-import { cut, synced } from "../../../core/test/features/versions/helpers.ts";
-import { startLine, until } from "../../../core/test/peers.ts";
-import { RawClient, syncFrame } from "../../../core/test/raw-clients.ts";
+import { cut, synced } from "@yarrow/core/test/features/versions/helpers.ts";
+import { startLine, until } from "@yarrow/core/test/peers.ts";
+import { RawClient, syncFrame } from "@yarrow/core/test/raw-clients.ts";
 import { Wire, keptTexts, openConnected, storedText, textOf } from "../clients.ts";
 
 async function startApart() {

@@ -2,10 +2,10 @@
 import { randomUUID } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
-import { byName } from "../../../core/test/features/versions/helpers.ts";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { settle, startLine, startPeer, until } from "../../../core/test/peers.ts";
+import { LONG } from "@yarrow/testing/rounds";
+import { byName } from "@yarrow/core/test/features/versions/helpers.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { settle, startLine, startPeer, until } from "@yarrow/core/test/peers.ts";
 import { Acknowledgements } from "../../src/document/acknowledgements.ts";
 import { OwnClients } from "../../src/document/own-clients.ts";
 import { outbox } from "../../src/outbox.ts";

@@ -1,8 +1,8 @@
 /** A document whose edits a validation rule refuses. */
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { startPeer, until } from "../../../core/test/peers.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { outbox } from "../../src/outbox.ts";
 import { TRANSPORTS, openConnected, startClient, useTransport } from "../clients.ts";
 

@@ -5,12 +5,12 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
-import { LONG, sweep } from "../../../testing/src/rounds.ts";
-import type { Authorize } from "../../../core/src/api/auth.ts";
+import { LONG, sweep } from "@yarrow/testing/rounds";
+import type { Authorize } from "@yarrow/core/src/api/auth.ts";
 import type { ClientDocument, Rename } from "../../src/index.ts";
 import { RENAME_TRIES, TICK_MS } from "../../src/wire/limits.ts";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { startPeer, until } from "../../../core/test/peers.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { TRANSPORTS, Wire, openConnected, startClient, storedText, textOf, useTransport } from "../clients.ts";
 
 useIndexedDb();

@@ -5,12 +5,12 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
-import { sweep } from "../../../testing/src/rounds.ts";
-import type { Authorize } from "../../../core/src/api/auth.ts";
-import type { Peer } from "../../../core/src/api/peer.ts";
+import { sweep } from "@yarrow/testing/rounds";
+import type { Authorize } from "@yarrow/core/src/api/auth.ts";
+import type { Peer } from "@yarrow/core/src/api/peer.ts";
 import type { Client, ClientDocument, ClientOptions } from "../../src/index.ts";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { startLine, startPeer, until } from "../../../core/test/peers.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { startLine, startPeer, until } from "@yarrow/core/test/peers.ts";
 import { TRANSPORTS, Wire, startClient, storedText, textOf, useTransport } from "../clients.ts";
 
 useIndexedDb();

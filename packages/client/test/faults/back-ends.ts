@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { IDBFactory, IDBKeyRange } from "fake-indexeddb";
 import { onTestFinished } from "vitest";
-import { temporaryFolder } from "../../../core/test/peers.ts";
+import { temporaryFolder } from "@yarrow/core/test/peers.ts";
 import { sqliteStorage } from "../../src/sqlite.ts";
 
 export const BACK_ENDS = {

@@ -2,10 +2,10 @@
 import { setImmediate as nextTurn, setTimeout as pause } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { onTestFinished } from "vitest";
-import { incarnationOf } from "../../../core/src/documents/reader.ts";
-import { lookUp } from "../../../core/src/settling/replicas.ts";
-import { settle, startLine } from "../../../core/test/peers.ts";
-import { isAlive, lastErasure } from "../../../protocol/src/index.ts";
+import { incarnationOf } from "@yarrow/core/src/documents/reader.ts";
+import { lookUp } from "@yarrow/core/src/settling/replicas.ts";
+import { settle, startLine } from "@yarrow/core/test/peers.ts";
+import { isAlive, lastErasure } from "@yarrow/protocol";
 import { namespaceOf } from "../../src/storage/user-storage.ts";
 import { Wire } from "../clients.ts";
 import { authorize } from "../collection/collections.ts";

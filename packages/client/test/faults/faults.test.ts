@@ -1,6 +1,6 @@
 /** The fault test of a device's storage; see README.md. */
 import { describe, expect, it } from "vitest";
-import { LONG, seeds } from "../../../testing/src/rounds.ts";
+import { LONG, seeds } from "@yarrow/testing/rounds";
 import { BACK_ENDS } from "./back-ends.ts";
 import { Device } from "./device.ts";
 import { runSteps } from "./steps.ts";

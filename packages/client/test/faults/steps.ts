@@ -1,5 +1,5 @@
 /** What the users, the storage and the network do to a device in a random run. */
-import { Random } from "../../../core/test/faults/random.ts";
+import { Random } from "@yarrow/core/test/faults/random.ts";
 import { USERS } from "./device.ts";
 import { FAULTS } from "./faulty-storage.ts";
 

@@ -2,16 +2,16 @@
 import { randomUUID } from "node:crypto";
 import { IDBObjectStore } from "fake-indexeddb";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { collection } from "../../src/collection.ts";
 import { addFile, fileUrl, uploads } from "../../src/files.ts";
-import { FILE_BYTES_MAX } from "../../../core/src/features/files/limits.ts";
+import { FILE_BYTES_MAX } from "@yarrow/core/src/features/files/limits.ts";
 import { Wire, startClient, textOf } from "../clients.ts";
 import { put } from "../collection/collections.ts";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { until } from "../../../core/test/peers.ts";
-import { append, byName, synced } from "../../../core/test/features/versions/helpers.ts";
-import { idsOf, read, startWithDocument } from "../../../core/test/features/files/helpers.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { until } from "@yarrow/core/test/peers.ts";
+import { append, byName, synced } from "@yarrow/core/test/features/versions/helpers.ts";
+import { idsOf, read, startWithDocument } from "@yarrow/core/test/features/files/helpers.ts";
 
 useIndexedDb();
 

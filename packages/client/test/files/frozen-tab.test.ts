@@ -1,7 +1,7 @@
 /** The locks of transfers. A holder that answers no question stands for a frozen tab. */
 import { expect, it, onTestFinished } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
-import { idsOf, startWithDocument } from "../../../core/test/features/files/helpers.ts";
+import { LONG } from "@yarrow/testing/rounds";
+import { idsOf, startWithDocument } from "@yarrow/core/test/features/files/helpers.ts";
 import { addFile, uploads } from "../../src/files.ts";
 import { tryLiveLock } from "../../src/storage/live-lock.ts";
 import { tryLock } from "../../src/storage/tabs.ts";

@@ -1,10 +1,10 @@
 /** A file goes to the record that names it, also where that is not the document which the page has shown. */
 import { expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
-import { cut, heal, split } from "../../../core/test/features/conflicts/outage.ts";
-import { idsOf } from "../../../core/test/features/files/helpers.ts";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { startPeer, until } from "../../../core/test/peers.ts";
+import { LONG } from "@yarrow/testing/rounds";
+import { cut, heal, split } from "@yarrow/core/test/features/conflicts/outage.ts";
+import { idsOf } from "@yarrow/core/test/features/files/helpers.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
 import { addFile, uploads } from "../../src/files.ts";
 import { outbox } from "../../src/outbox.ts";

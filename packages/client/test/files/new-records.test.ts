@@ -1,14 +1,14 @@
 /** Files that are added before their record or document, under a name that another one has had. */
 import { expect, it } from "vitest";
-import { cut, heal, split } from "../../../core/test/features/conflicts/outage.ts";
-import { idsOf } from "../../../core/test/features/files/helpers.ts";
-import { startPeer, until } from "../../../core/test/peers.ts";
+import { cut, heal, split } from "@yarrow/core/test/features/conflicts/outage.ts";
+import { idsOf } from "@yarrow/core/test/features/files/helpers.ts";
+import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
 import { addFile, uploads } from "../../src/files.ts";
 import { outbox } from "../../src/outbox.ts";
 import { startClient, textOf } from "../clients.ts";
 import { authorize, goOffline, loadPumps, put } from "../collection/collections.ts";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 
 useIndexedDb();
 

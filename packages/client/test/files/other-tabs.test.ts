@@ -1,6 +1,6 @@
 /** What a tab knows of a file that another one is storing. */
 import { expect, it, onTestFinished, vi } from "vitest";
-import { startPeer, until } from "../../../core/test/peers.ts";
+import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { addFile, uploads } from "../../src/files.ts";
 import { SCAN_MS } from "../../src/files/limits.ts";
 import { outbox } from "../../src/outbox.ts";

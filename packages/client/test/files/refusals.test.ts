@@ -1,11 +1,11 @@
 /** The client behind an application's own server, and with users whom a peer refuses. */
 import { createServer } from "node:http";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { createApplicationKey } from "../../../core/src/auth/application-key.ts";
-import { signToken } from "../../../core/src/auth/sign-token.ts";
-import { authorizeByToken } from "../../../core/src/auth/token-authorize.ts";
-import { idsOf, startWithDocument } from "../../../core/test/features/files/helpers.ts";
-import { until } from "../../../core/test/peers.ts";
+import { createApplicationKey } from "@yarrow/core/src/auth/application-key.ts";
+import { signToken } from "@yarrow/core/src/auth/sign-token.ts";
+import { authorizeByToken } from "@yarrow/core/src/auth/token-authorize.ts";
+import { idsOf, startWithDocument } from "@yarrow/core/test/features/files/helpers.ts";
+import { until } from "@yarrow/core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
 import { addFile, fileUrl, uploads } from "../../src/files.ts";
 import { startClient } from "../clients.ts";

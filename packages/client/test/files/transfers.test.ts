@@ -1,15 +1,15 @@
 /** The client's files on lines that drop, behind proxies, and in browsers that lose or forbid storage. */
 import { randomBytes, randomUUID } from "node:crypto";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { collection } from "../../src/collection.ts";
 import { addFile, fileUrl, uploads } from "../../src/files.ts";
 import { outbox } from "../../src/outbox.ts";
 import { Wire, startClient } from "../clients.ts";
 import { put } from "../collection/collections.ts";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { until } from "../../../core/test/peers.ts";
-import { idsOf, read, startWithDocument } from "../../../core/test/features/files/helpers.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { until } from "@yarrow/core/test/peers.ts";
+import { idsOf, read, startWithDocument } from "@yarrow/core/test/features/files/helpers.ts";
 
 useIndexedDb();
 

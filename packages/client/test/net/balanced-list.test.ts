@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { createServer, request } from "node:http";
 import { expect, it, onTestFinished } from "vitest";
-import { settle, startLine, startPeer, until } from "../../../core/test/peers.ts";
+import { settle, startLine, startPeer, until } from "@yarrow/core/test/peers.ts";
 import { startClient } from "../clients.ts";
 
 const authorize = () => ({ user: "ann", access: "manage" });

@@ -8,15 +8,15 @@ import { promisify } from "node:util";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
-import { LONG, sweep } from "../../../testing/src/rounds.ts";
-import type { Authorize } from "../../../core/src/api/auth.ts";
+import { LONG, sweep } from "@yarrow/testing/rounds";
+import type { Authorize } from "@yarrow/core/src/api/auth.ts";
 import { HttpSocket } from "../../src/extras.ts";
 import { HttpTransport } from "../../src/net/http-transport.ts";
 import type { ClientDocument } from "../../src/index.ts";
-import { startLine, startPeer, until } from "../../../core/test/peers.ts";
+import { startLine, startPeer, until } from "@yarrow/core/test/peers.ts";
 import { TRANSPORTS, Wire, openConnected, startClient, storedText, textOf } from "../clients.ts";
 import { startHttpProxy } from "../http-proxy.ts";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 
 useIndexedDb();
 

@@ -6,8 +6,8 @@ import { request } from "node:http";
 import { createSecureServer } from "node:http2";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import { launchBrowser } from "../../../browsers/src/chromium.ts";
-import { startPeer, temporaryFolder } from "../../../core/test/peers.ts";
+import { launchBrowser } from "@yarrow/browsers/chromium";
+import { startPeer, temporaryFolder } from "@yarrow/core/test/peers.ts";
 import { authorize } from "../collection/collections.ts";
 import { bundle, serve } from "../site.ts";
 

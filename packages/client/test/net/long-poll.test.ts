@@ -1,7 +1,7 @@
 /** The slots for long polls, with Node's Web Locks and the globals of a page. */
 import { expect, it, onTestFinished, vi } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
-import { startPeer, until } from "../../../core/test/peers.ts";
+import { LONG } from "@yarrow/testing/rounds";
+import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
 import { Poller } from "../../src/net/long-poll.ts";
 import { startClient } from "../clients.ts";

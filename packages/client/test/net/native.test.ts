@@ -1,7 +1,7 @@
 /** React Native's network: five requests per host, and a `fetch` that resolves after the last byte. */
 import { randomBytes } from "node:crypto";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import { startPeer, until } from "../../../core/test/peers.ts";
+import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
 import { fileUrl } from "../../src/files.ts";
 import { Poller } from "../../src/net/long-poll.ts";

@@ -1,6 +1,6 @@
 /** What lists, collections and files learn from each other about peers. The peers are not linked, to tell them apart. */
 import { expect, it, onTestFinished, vi } from "vitest";
-import { startPeer, until } from "../../../core/test/peers.ts";
+import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
 import { fileUrl } from "../../src/files.ts";
 import { LastingRequester } from "../../src/net/lasting-requester.ts";

@@ -2,7 +2,7 @@
 import { getEventListeners } from "node:events";
 import * as fc from "fast-check";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { startPeer, until } from "../../../core/test/peers.ts";
+import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { anySignal } from "../../src/base/signals.ts";
 import { fromBase64, toBase64 } from "../../src/wire/base64.ts";
 import { Wire, startClient, storedText, textOf, useTransport } from "../clients.ts";

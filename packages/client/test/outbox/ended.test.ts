@@ -2,11 +2,11 @@
 import { randomUUID } from "node:crypto";
 import { expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
-import { cut, heal, split } from "../../../core/test/features/conflicts/outage.ts";
-import { append } from "../../../core/test/features/versions/helpers.ts";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { startPeer, until } from "../../../core/test/peers.ts";
+import { LONG } from "@yarrow/testing/rounds";
+import { cut, heal, split } from "@yarrow/core/test/features/conflicts/outage.ts";
+import { append } from "@yarrow/core/test/features/versions/helpers.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { askPeers } from "../../src/ended/ask.ts";
 import { addFile, fileUrl, uploads } from "../../src/files.ts";
 import { filesOf } from "../../src/files/client-files.ts";

@@ -1,7 +1,7 @@
 /** Removing a prefix in Chromium, where tabs are separate pages and deleting a database waits for its connections. */
 import { expect, it, onTestFinished } from "vitest";
-import { launchBrowser } from "../../../browsers/src/chromium.ts";
-import { startPeer } from "../../../core/test/peers.ts";
+import { launchBrowser } from "@yarrow/browsers/chromium";
+import { startPeer } from "@yarrow/core/test/peers.ts";
 import { Wire } from "../clients.ts";
 import { authorize, put } from "../collection/collections.ts";
 import { bundle, serve } from "../site.ts";

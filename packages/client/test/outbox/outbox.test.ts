@@ -1,15 +1,15 @@
 /** The outbox against real peers. Another client with the same user stands for another tab, or for a reload. */
 import { randomUUID } from "node:crypto";
 import { expect, it, vi } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { collection } from "../../src/collection.ts";
 import { sendOfflineEdits } from "../../src/extras.ts";
 import { addFile, uploads } from "../../src/files.ts";
 import { outbox } from "../../src/outbox.ts";
 import { put, stored } from "../collection/collections.ts";
-import { idsOf } from "../../../core/test/features/files/helpers.ts";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { startPeer, until } from "../../../core/test/peers.ts";
+import { idsOf } from "@yarrow/core/test/features/files/helpers.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { Wire, keptTexts, startClient, storedText, textOf } from "../clients.ts";
 
 useIndexedDb();

@@ -1,5 +1,5 @@
 /** Turns a seed into a list of steps. Steps are plain data, and any of them can be left out. */
-import { Random } from "../../../core/test/faults/random.ts";
+import { Random } from "@yarrow/core/test/faults/random.ts";
 import { FAULTS } from "../faults/faulty-storage.ts";
 import { LINES } from "./network.ts";
 import { LISTS } from "./tab.ts";

@@ -2,7 +2,7 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { IS_FULL_RUN, LONG, rounds } from "../../../testing/src/rounds.ts";
+import { IS_FULL_RUN, LONG, rounds } from "@yarrow/testing/rounds";
 
 /** Resolves to one line for each run, with the hash of its transcript. */
 function simulate(...flags): Promise<string[]> {

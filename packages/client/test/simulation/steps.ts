@@ -1,5 +1,5 @@
 /** What the users, the office, the network and the storage do. Each step works in any state of the world. */
-import { lastErasure } from "../../../protocol/src/index.ts";
+import { lastErasure } from "@yarrow/protocol";
 import { EARLY_PATCH_MS, RECORD_WHOLE_BYTES_MAX } from "../../src/wire/collection-limits.ts";
 import { oneOf } from "./chance.ts";
 import { findLastCopies } from "./checks.ts";

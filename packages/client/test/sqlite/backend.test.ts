@@ -4,7 +4,7 @@ import { DatabaseSync } from "node:sqlite";
 import { IDBFactory } from "fake-indexeddb";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { rounds, seeds } from "../../../testing/src/rounds.ts";
+import { rounds, seeds } from "@yarrow/testing/rounds";
 import { sqliteStorage } from "../../src/sqlite.ts";
 import { decodeKey, encodeKey } from "../../src/sqlite/keys.ts";
 import { copyValue, decodeValue, encodeValue } from "../../src/sqlite/values.ts";

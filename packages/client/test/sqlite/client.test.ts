@@ -2,9 +2,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
 import { describe, expect, it, vi } from "vitest";
-import { LONG, sweep } from "../../../testing/src/rounds.ts";
-import { idsOf } from "../../../core/test/features/files/helpers.ts";
-import { startPeer, until } from "../../../core/test/peers.ts";
+import { LONG, sweep } from "@yarrow/testing/rounds";
+import { idsOf } from "@yarrow/core/test/features/files/helpers.ts";
+import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
 import { addFile, fileUrl, uploads } from "../../src/files.ts";
 import { filesOf } from "../../src/files/client-files.ts";

@@ -5,7 +5,7 @@ import { DatabaseSync } from "node:sqlite";
 import { setImmediate } from "node:timers/promises";
 import BetterSqlite from "better-sqlite3";
 import { onTestFinished } from "vitest";
-import { temporaryFolder } from "../../../core/test/peers.ts";
+import { temporaryFolder } from "@yarrow/core/test/peers.ts";
 import { sqliteStorage } from "../../src/sqlite.ts";
 
 /** Answers in a later task and with ArrayBuffers, as drivers on phones do. */

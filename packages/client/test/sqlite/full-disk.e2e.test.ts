@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { temporaryFolder } from "../../../core/test/peers.ts";
+import { temporaryFolder } from "@yarrow/core/test/peers.ts";
 
 const CHILD = join(import.meta.dirname, "../full-disk-child.ts");
 const UNSHARE = ["--map-root-user", "--mount"];

@@ -2,8 +2,8 @@
 import { randomUUID } from "node:crypto";
 import { IDBFactory, forceCloseDatabase } from "fake-indexeddb";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { startPeer, until } from "../../../core/test/peers.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { inspectCopies } from "../../src/document/offline-copy.ts";
 import { browserStorage } from "../../src/storage/indexed-db.ts";
 import { Scheduler } from "../../src/storage/scheduler.ts";

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { afterEach, describe, expect, it, vi } from "vitest";
-import { useIndexedDb } from "../../../core/test/indexed-db.ts";
-import { until } from "../../../core/test/peers.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { until } from "@yarrow/core/test/peers.ts";
 import { browserStorage } from "../../src/storage/indexed-db.ts";
 import { UserStorage } from "../../src/storage/user-storage.ts";
 import { LOGOUT_STALE_MS, LOGOUT_WAIT_MS } from "../../src/wire/limits.ts";

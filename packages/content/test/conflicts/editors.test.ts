@@ -1,6 +1,6 @@
 /** Two cut-off sites edit a small page in a real editor's binding, and users then open the merged page. */
 import { expect, it } from "vitest";
-import { IS_FULL_RUN, LONG, seeds } from "../../../testing/src/rounds.ts";
+import { IS_FULL_RUN, LONG, seeds } from "@yarrow/testing/rounds";
 import { Replay, outlineOf, textOf } from "../../src/conflicts.ts";
 import { Outline } from "../../src/index.ts";
 import { EDITORS, editApart, open, wordsIn } from "./bindings.ts";

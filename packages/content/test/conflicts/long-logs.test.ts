@@ -1,7 +1,7 @@
 /** The shortcuts of a replay must not change what it finds. */
 import { expect, it, vi } from "vitest";
 import * as Y from "yjs";
-import { seeds } from "../../../testing/src/rounds.ts";
+import { seeds } from "@yarrow/testing/rounds";
 import { Replay, describeHidden, describeRivals, idSetOf, rangesOf } from "../../src/conflicts.ts";
 import { LazyValues } from "../../src/conflicts/find/lazy-values.ts";
 import { edited, rowOf } from "./sites.ts";

@@ -2,7 +2,7 @@
 import { inspect } from "node:util";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { seeds } from "../../../testing/src/rounds.ts";
+import { seeds } from "@yarrow/testing/rounds";
 import { Replay, assemble, encodeFinding, outlineOf, pathOf, textOf, valueOf } from "../../src/conflicts.ts";
 import { cluesFor, findPosition } from "../../src/conflicts/model/clues.ts";
 import { Outline } from "../../src/index.ts";

@@ -1,7 +1,7 @@
 /** An archiver that is ended anywhere, at a place that fails at random, leaves nothing out. */
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { seeds } from "../../../testing/src/rounds.ts";
+import { seeds } from "@yarrow/testing/rounds";
 import { ArchiveReader } from "../../src/archive/archive-reader.ts";
 import { Archiver } from "../../src/archive/archiver.ts";
 import { readDocument } from "../../src/archive/read-archive.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { encodeObject } from "../../src/archive/archive-object.ts";
 import { ArchiveReader } from "../../src/archive/archive-reader.ts";
 import { createRow } from "../../src/archive/archive-row.ts";

@@ -1,7 +1,7 @@
 /** Merging, bases and tidying change nothing of what an archive tells, whoever does them, however often, and wherever they are cut off. */
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG, seeds } from "../../../testing/src/rounds.ts";
+import { LONG, seeds } from "@yarrow/testing/rounds";
 import { encodeObject } from "../../src/archive/archive-object.ts";
 import { ArchiveReader } from "../../src/archive/archive-reader.ts";
 import { compareRows, createRow } from "../../src/archive/archive-row.ts";

@@ -1,7 +1,7 @@
 /** A peer, a bucket, and a store that fails in every way it knows. */
 import { join } from "node:path";
 import { afterEach, expect, it, vi } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { restoreArchive } from "../../src/archive/offline.ts";
 import { showArchived } from "../../src/archive/show-archived.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";

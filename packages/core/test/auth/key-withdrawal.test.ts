@@ -1,6 +1,6 @@
 /** A peer whose identity provider rotates its keys, is down, or is misconfigured. */
 import { expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { authorizeByToken } from "../../src/index.ts";
 import { makeAuthority } from "../certificates.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";

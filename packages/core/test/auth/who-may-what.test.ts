@@ -8,7 +8,7 @@ import { beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
-import { sweep } from "../../../testing/src/rounds.ts";
+import { sweep } from "@yarrow/testing/rounds";
 import { createApplicationKey } from "../../src/auth/application-key.ts";
 import { signToken } from "../../src/auth/sign-token.ts";
 import { authorizeByToken } from "../../src/auth/token-authorize.ts";

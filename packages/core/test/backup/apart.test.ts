@@ -2,7 +2,7 @@
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { restoreBackup, restorePast, verifyBackup } from "../../src/backup/offline.ts";
 import type { Peer } from "../../src/api/peer.ts";
 import type { LogLine } from "../../src/base/monitoring/log.ts";

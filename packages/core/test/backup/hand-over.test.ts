@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { verifyBackup } from "../../src/backup/offline.ts";
 import { fetchBackup } from "../../src/backup/hand-over.ts";
 import { askPeer } from "../ask.ts";

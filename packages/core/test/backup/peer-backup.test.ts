@@ -2,7 +2,7 @@
 import { appendFileSync, readdirSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import type { BackupProgress } from "../../src/api/backup.ts";
 import { encodeManifest } from "../../src/backup/manifest.ts";
 import { restoreBackup } from "../../src/backup/offline.ts";

@@ -2,7 +2,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { restorePast } from "../../src/backup/offline.ts";
 import { restorePast as restoreHere } from "../../src/backup/restore-past.ts";
 import type { Peer } from "../../src/api/peer.ts";

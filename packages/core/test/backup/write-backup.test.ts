@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, statSync, truncateSync, writeFil
 import { dirname, join } from "node:path";
 import Database from "better-sqlite3";
 import { expect, it, vi } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { Report } from "../../src/backup/progress.ts";
 import type { BackupProgress } from "../../src/api/backup.ts";
 import { verifyBackup } from "../../src/backup/verify-backup.ts";

@@ -5,7 +5,7 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { afterEach, expect, test, vi } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { loadedDocuments } from "../../src/base/memory/loaded-documents.ts";
 import { budgetOf } from "../../src/base/memory/memory-budget.ts";
 import { hardMemoryLimit } from "../../src/base/memory/memory-limit.ts";

@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { temporaryFolder } from "../peers.ts";
 
 it("a fractional delay does not change the hidden class of timers once a peer has started", LONG, async () => {

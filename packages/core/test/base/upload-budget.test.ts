@@ -6,7 +6,7 @@ import { WebSocket } from "ws";
 import * as Y from "yjs";
 import { performance } from "../../src/base/time/performance.ts";
 import { UPLOAD_STALL_MS, UPLOAD_WAIT_MS, UploadBudget, uploads } from "../../src/base/memory/upload-budget.ts";
-import { Multiplexer } from "../../../client/src/wire/multiplexer.ts";
+import { Multiplexer } from "@yarrow/client/src/wire/multiplexer.ts";
 import { Channel } from "../../src/sessions/channel.ts";
 import { write } from "../archive/archived.ts";
 import { startPeer, until } from "../peers.ts";

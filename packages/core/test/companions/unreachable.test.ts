@@ -2,7 +2,7 @@ import { HocuspocusProvider, HocuspocusProviderWebsocket } from "@hocuspocus/pro
 import { RESERVED_PREFIX } from "@yarrow/replica";
 import { expect, it, onTestFinished } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { countDocuments, exportDocuments } from "../../src/backup/export-documents.ts";
 import { withSnapshot } from "../../src/store/connections/snapshots.ts";
 import { ROUTES } from "../../src/http/route-list.ts";

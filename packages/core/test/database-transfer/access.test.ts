@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { LINK_SUBPROTOCOL } from "@yarrow/protocol";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { requestUrl, TRANSFER_VERSION } from "../../src/database-transfer/messages.ts";
 import { connectControl } from "../../src/http/control-client.ts";
 import { formatKey, readPublicKey } from "../../src/members/credentials.ts";

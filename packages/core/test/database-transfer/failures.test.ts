@@ -3,7 +3,7 @@ import fs from "node:fs";
 import { join } from "node:path";
 import Database from "better-sqlite3";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { stagingFolder } from "../../src/database-transfer/staging.ts";
 import { lookUp } from "../../src/settling/replicas.ts";
 import { evictOldest } from "../../src/store/disk-space/expendable-files.ts";

@@ -2,11 +2,11 @@
 import { join } from "node:path";
 import Database from "better-sqlite3";
 import { expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { awaitedBy, namesAt, put, statusOf } from "../deploys/instances.ts";
 import { cut } from "../features/conflicts/outage.ts";
 import { settle as settlePeers, temporaryFolder, until } from "../peers.ts";
-import { releasesWith, unpackStored } from "../../../../apps/acceptance/releases/stored-data/stored.ts";
+import { releasesWith, unpackStored } from "@yarrow/acceptance/releases/stored-data/stored.ts";
 import { atStage, filesWith, hasStaging, outcomeOf, startGiver, startReceiver } from "./transfers.ts";
 
 const MARKDOWN = { format: "markdown" };

@@ -1,6 +1,6 @@
 /** New peers wait for their turn at the giver, and a host waits for the copies of its spaces. */
 import { expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { findGiver } from "../../src/database-transfer/find-giver.ts";
 import { TRANSFER_REQUESTS_MAX } from "../../src/database-transfer/limits.ts";
 import { TRANSFER_VERSION } from "../../src/database-transfer/messages.ts";

@@ -2,7 +2,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { readAdminToken } from "../../src/http/admin-token.ts";
 import { restoreBackup } from "../../src/index.ts";
 import { settle, temporaryFolder, until } from "../peers.ts";

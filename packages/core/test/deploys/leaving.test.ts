@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { pathToFileURL } from "node:url";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { lookUp } from "../../src/settling/replicas.ts";
 import { settle, temporaryFolder, until } from "../peers.ts";
 import { BRIEF, namesAt, NOWHERE, openLinks, PATIENT, put, start, startReady, statusOf } from "./instances.ts";

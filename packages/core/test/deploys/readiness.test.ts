@@ -2,8 +2,8 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { freePort } from "../../../testing/src/free-port.ts";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { freePort } from "@yarrow/testing/free-port";
+import { LONG } from "@yarrow/testing/rounds";
 import { FIRST_BUILD_MS } from "../../src/features/query/first-build.ts";
 import { PROJECTION_FILE } from "../../src/features/query/projection-schema.ts";
 import { schedulerOf } from "../delays.ts";

@@ -1,7 +1,7 @@
 /** Copying and renaming, alone and together with outages, editors and rights. */
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { startTenants, write } from "../http/prefix-tenants.ts";
 import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../peers.ts";
 

@@ -1,7 +1,7 @@
 import { array, assert, constantFrom, nat, property } from "fast-check";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { editText } from "../../../content/src/diff/edit-text.ts";
+import { editText } from "@yarrow/content/src/diff/edit-text.ts";
 
 const RUNS = { seed: 1, numRuns: 300 };
 

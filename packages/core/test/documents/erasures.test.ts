@@ -4,7 +4,7 @@ import { join } from "node:path";
 import Database from "better-sqlite3";
 import { expect, it, vi } from "vitest";
 import { ERASURE_STEP } from "@yarrow/protocol";
-import { IS_FULL_RUN } from "../../../testing/src/rounds.ts";
+import { IS_FULL_RUN } from "@yarrow/testing/rounds";
 import { mayHold } from "../../src/backup/may-hold.ts";
 import type { Peer } from "../../src/api/peer.ts";
 import { FreeSpaceScrubber } from "../../src/store/scrubbing/free-space-scrub.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { create, int32, oneOf } from "lib0/prng";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG, seeds } from "../../../testing/src/rounds.ts";
+import { LONG, seeds } from "@yarrow/testing/rounds";
 import { exportStates } from "../../src/backup/export-documents.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";
 import { connectClient, connectSynced } from "../stock-client.ts";

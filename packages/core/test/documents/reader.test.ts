@@ -6,7 +6,7 @@ import { join } from "node:path";
 import Database from "better-sqlite3";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { exportDocuments, exportStates } from "../../src/backup/export-documents.ts";
 import { collection } from "../../src/client/collection.ts";
 import { connect } from "../../src/client/index.ts";

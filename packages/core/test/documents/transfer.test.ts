@@ -6,7 +6,7 @@ import { DOCUMENT_BYTES_MAX, fromHex } from "@yarrow/protocol";
 import { contentDigest } from "@yarrow/replica";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { connectControl } from "../../src/http/control-client.ts";
 import type { Peer } from "../../src/api/peer.ts";
 import { countDocuments, exportDocuments } from "../../src/backup/export-documents.ts";

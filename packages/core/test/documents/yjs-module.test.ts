@@ -8,7 +8,7 @@ import { promisify } from "node:util";
 import { describe, expect, it, onTestFinished } from "vitest";
 import * as Own from "yjs";
 import * as Oldest from "yjs-13.6.0";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { createPeer } from "../../src/peer/create-peer.ts";
 import type { Peer, YjsModule } from "../../src/index.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";

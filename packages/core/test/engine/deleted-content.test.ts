@@ -2,7 +2,7 @@
 import { HocuspocusProvider } from "@hocuspocus/provider";
 import { expect, onTestFinished, test } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { exportDocuments } from "../../src/backup/export-documents.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";
 import { ProviderSocket } from "../provider-socket.ts";

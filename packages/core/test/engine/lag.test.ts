@@ -1,6 +1,6 @@
 /** Lag, freshness and tokens over real sockets and disks. */
 import { expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { connectControl } from "../../src/http/control-client.ts";
 import type { Peer } from "../../src/api/peer.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";

@@ -6,7 +6,7 @@ import { MessagePort } from "node:worker_threads";
 import Database from "better-sqlite3";
 import { createConfig, REPLICA_DEFAULTS } from "@yarrow/replica";
 import { beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { createCounters } from "../../src/base/monitoring/counters.ts";
 import { BACKUPS_AT_ONCE_MAX, LOOP_BLOCKED_MS } from "../../src/base/limits.ts";
 import { replicaBudgets, shareReplicaBudgets } from "../../src/base/memory/memory-budget.ts";

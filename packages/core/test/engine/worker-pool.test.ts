@@ -4,7 +4,7 @@ import { MessagePort } from "node:worker_threads";
 import type { Worker } from "node:worker_threads";
 import { beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { Child } from "../../src/base/threads/child.ts";
 import { WORK_IDLE_MS, WORK_SMALL_BYTES_MAX, WORK_STANDBY_MS } from "../../src/base/limits.ts";
 import { WorkerPool } from "../../src/engine/worker-pool.ts";

@@ -1,6 +1,6 @@
 /** Loading, events and revocation in the fault test; see README.md. */
 import { expect, it, vi } from "vitest";
-import { IS_FULL_RUN, LONG, sweep } from "../../../testing/src/rounds.ts";
+import { IS_FULL_RUN, LONG, sweep } from "@yarrow/testing/rounds";
 import { Revocations } from "../../src/features/revocations/revocations.ts";
 import { OPERATIONS } from "./operations.ts";
 import { Run, SHORT, runSeed } from "./run.ts";

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import { rmSync } from "node:fs";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { connectSynced } from "../stock-client.ts";
 import { textAt } from "./ledger.ts";
 import { Run } from "./run.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { runDepartures } from "./run.ts";
 
 const SEEDS = process.env.TEST_SEEDS?.trim().split(/\s+/).map(Number) ?? [1, 3];

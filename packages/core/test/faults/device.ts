@@ -6,8 +6,8 @@ import { once } from "node:events";
 import { connect as connectSocket, createServer } from "node:net";
 import { pipeline } from "node:stream";
 import { isDeepStrictEqual } from "node:util";
-import { collection } from "../../../client/src/collection.ts";
-import { connect } from "../../../client/src/index.ts";
+import { collection } from "@yarrow/client/collection";
+import { connect } from "@yarrow/client";
 import { waitUntil } from "./sites.ts";
 
 const SHARED = { format: "merge-patch", root: "data", shared: true };

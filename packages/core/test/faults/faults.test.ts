@@ -1,6 +1,6 @@
 /** The fault test of the features above the engine; see README.md. */
 import { describe, expect, it, vi } from "vitest";
-import { IS_FULL_RUN, LONG } from "../../../testing/src/rounds.ts";
+import { IS_FULL_RUN, LONG } from "@yarrow/testing/rounds";
 import { Finisher } from "../../src/features/lineage/finisher.ts";
 import { check } from "./checks.ts";
 import { OPERATIONS } from "./operations.ts";

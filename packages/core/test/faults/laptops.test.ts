@@ -4,9 +4,9 @@
  */
 import { randomUUID } from "node:crypto";
 import { expect, it } from "vitest";
-import { IS_FULL_RUN, LONG } from "../../../testing/src/rounds.ts";
-import { sendOfflineEdits } from "../../../client/src/extras.ts";
-import { Wire, keptTexts, startClient, storedText, textOf } from "../../../client/test/clients.ts";
+import { IS_FULL_RUN, LONG } from "@yarrow/testing/rounds";
+import { sendOfflineEdits } from "@yarrow/client/extras";
+import { Wire, keptTexts, startClient, storedText, textOf } from "@yarrow/client/test/clients.ts";
 import { useIndexedDb } from "../indexed-db.ts";
 import { startPeer, until } from "../peers.ts";
 import { Random } from "./random.ts";

@@ -1,6 +1,6 @@
 /** An operation writes several documents, and a peer may have any part of them; see README.md. */
 import { expect, it } from "vitest";
-import { LONG, seeds } from "../../../testing/src/rounds.ts";
+import { LONG, seeds } from "@yarrow/testing/rounds";
 import { deliverInOrders } from "./orders.ts";
 import { Random } from "./random.ts";
 

@@ -1,6 +1,6 @@
 /** A fault scenario of its own, because the ledgers of a random run stay too small to be pruned. */
 import { expect, it, onTestFinished } from "vitest";
-import { sweep } from "../../../testing/src/rounds.ts";
+import { sweep } from "@yarrow/testing/rounds";
 import { ANN, BOB, editEachMinute, movableDate, recordsOf } from "../features/authors/long-use.ts";
 import { append, edit } from "../features/versions/helpers.ts";
 import { Sites } from "./sites.ts";

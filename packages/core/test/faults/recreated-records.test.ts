@@ -1,6 +1,6 @@
 /** The part of the fault test in which users delete, recreate and restore records; see `recreated-records.ts`. */
 import { expect, it } from "vitest";
-import { IS_FULL_RUN, LONG } from "../../../testing/src/rounds.ts";
+import { IS_FULL_RUN, LONG } from "@yarrow/testing/rounds";
 import { settle } from "../peers.ts";
 import { RecreatedRecords } from "./recreated-records.ts";
 import { Run } from "./run.ts";

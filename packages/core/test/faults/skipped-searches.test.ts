@@ -1,7 +1,7 @@
 /** Patches at all sites, for which most searches are skipped. `TEST_SEEDS` selects the seeds. */
 import { afterEach, expect, it, vi } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
-import { Catalog } from "../../../replica/src/catalog/catalog.ts";
+import { LONG } from "@yarrow/testing/rounds";
+import { Catalog } from "@yarrow/replica/src/catalog/catalog.ts";
 import { settle } from "../peers.ts";
 import { Run } from "./run.ts";
 

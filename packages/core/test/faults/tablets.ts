@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import * as Y from "yjs";
-import { applyPatch } from "../../../client/src/collection/patch.ts";
+import { applyPatch } from "@yarrow/client/src/collection/patch.ts";
 import { Device } from "./device.ts";
 
 const PREFIX = "carried/";

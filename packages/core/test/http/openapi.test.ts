@@ -1,7 +1,7 @@
 /** Checks real requests and responses of every route against the OpenAPI document. */
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { expect, it } from "vitest";
-import { LONG, sweep } from "../../../testing/src/rounds.ts";
+import { LONG, sweep } from "@yarrow/testing/rounds";
 import { orphan } from "../features/conflicts/outage.ts";
 import { ROUTES } from "../../src/http/route-list.ts";
 import { askPeer } from "../ask.ts";

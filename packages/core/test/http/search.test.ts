@@ -1,6 +1,6 @@
 /** Full-text search, as one tenant among several sees it. */
 import { describe, expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { SEARCH_TEXT_LENGTH_MAX, SNIPPET_LENGTH } from "../../src/features/query/query-limits.ts";
 import { snippetOf } from "../../src/features/query/snippet.ts";
 import { startPeer } from "../peers.ts";

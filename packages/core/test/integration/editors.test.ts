@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { SECRET, startReceiver, writeMany } from "../features/consumers/receiver.ts";
 import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../peers.ts";
 import { byToken, syncedTab } from "./application.ts";

@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { build } from "esbuild";
 import { afterAll, beforeAll, expect, it, onTestFinished } from "vitest";
-import { launchBrowser } from "../../../browsers/src/chromium.ts";
-import { findExamples } from "../../../../apps/acceptance/manual/examples.ts";
+import { launchBrowser } from "@yarrow/browsers/chromium";
+import { findExamples } from "@yarrow/acceptance/manual/examples.ts";
 import { startPeer } from "../peers.ts";
 
 const MARKDOWN = { format: "markdown" } as const;

@@ -7,7 +7,7 @@ import { runInThisContext } from "node:vm";
 import { expect, onTestFinished, test, vi } from "vitest";
 import * as Y from "yjs";
 import { lastErasure } from "@yarrow/protocol";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { exportStates } from "../../src/backup/export-documents.ts";
 import { authorOf, patch, startClinics, valueOf } from "../features/moves/clinics.ts";
 import { settle, startPeer, temporaryFolder, until } from "../peers.ts";

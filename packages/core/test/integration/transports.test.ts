@@ -1,10 +1,10 @@
 /** Loading and revocation for the client's shared connection, over a WebSocket and over HTTP. */
 import { describe, expect, test } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
-import { BUSY_TICKS, TICK_MS, TIMEOUT_TICKS } from "../../../client/src/wire/limits.ts";
+import { LONG } from "@yarrow/testing/rounds";
+import { BUSY_TICKS, TICK_MS, TIMEOUT_TICKS } from "@yarrow/client/src/wire/limits.ts";
 import { LOAD_KEEPALIVE_MS } from "../../src/features/loading/load-limits.ts";
-import { TRANSPORTS, startClient, textOf, useTransport } from "../../../client/test/clients.ts";
+import { TRANSPORTS, startClient, textOf, useTransport } from "@yarrow/client/test/clients.ts";
 import { startPeer, until } from "../peers.ts";
 
 describe.each(TRANSPORTS)("over %s", (transport) => {

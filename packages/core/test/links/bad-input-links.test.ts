@@ -3,8 +3,8 @@ import { LINK_FRAME_BYTES_MAX, encodeFrame, encodeMessage } from "@yarrow/protoc
 import type { ClusterId, Hello, ProcessId, YarrowErrorCode } from "@yarrow/protocol";
 import type { Fact } from "@yarrow/replica";
 import { beforeAll, describe, expect, it } from "vitest";
-import { LONG, seeds } from "../../../testing/src/rounds.ts";
-import { createRandom } from "../../../replica/test/document/random-edits.ts";
+import { LONG, seeds } from "@yarrow/testing/rounds";
+import { createRandom } from "@yarrow/replica/test/document/random-edits.ts";
 import { LINK_SOCKET_FRAME_BYTES_MAX } from "../../src/base/limits.ts";
 import type { Peer } from "../../src/api/peer.ts";
 import { CRAFTED_UPDATES } from "../crafted-updates.ts";

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { callbackify } from "node:util";
 import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { ensureKeyFile } from "../../src/members/key-file.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 

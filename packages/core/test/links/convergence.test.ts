@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { sweep } from "../../../testing/src/rounds.ts";
+import { sweep } from "@yarrow/testing/rounds";
 import type { Peer } from "../../src/api/peer.ts";
 import type { DocumentHandle } from "../../src/api/documents.ts";
 import { rootsEqual, startLine, until } from "../peers.ts";

@@ -9,7 +9,7 @@ import type { AddressInfo, Server, Socket } from "node:net";
 import { join } from "node:path";
 import { pipeline } from "node:stream";
 import { expect, it, onTestFinished } from "vitest";
-import { judgeCarrier } from "../../../replica/src/links/credentials.ts";
+import { judgeCarrier } from "@yarrow/replica/src/links/credentials.ts";
 import type { PeerOptions } from "../../src/api/options.ts";
 import type { Peer } from "../../src/api/peer.ts";
 import { NO_TLS_HEADER, NONCE_HEADER, readNoTlsProof, writeNoTlsProof } from "../../src/links/no-tls-proof.ts";

@@ -10,7 +10,7 @@ import { fileURLToPath } from "node:url";
 import { encodeFrame, encodeMessage, LINK_SUBPROTOCOL } from "@yarrow/protocol";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { LINK_HANDSHAKE_BYTES_MAX } from "../../src/base/limits.ts";
 import { ensureKeyFile } from "../../src/members/key-file.ts";
 import { createCredentials, formatKey, readPublicKey } from "../../src/members/credentials.ts";

@@ -1,6 +1,6 @@
 /** A failover between real peers, after which the old primary comes back with edits that it never sent. */
 import { expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";
 import { connectSynced } from "../stock-client.ts";
 

@@ -3,7 +3,7 @@ import { encodeFrame, encodeMessage } from "@yarrow/protocol";
 import type { Message, ProcessId } from "@yarrow/protocol";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import type { Peer } from "../../src/api/peer.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";
 import { RawClient, helloOf } from "../raw-clients.ts";

@@ -2,7 +2,7 @@
 import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { formatKey, parseTrust, readPublicKey, TrustedKeys } from "../../src/members/credentials.ts";
 import type { Peer } from "../../src/api/peer.ts";
 import type { LogLine } from "../../src/base/monitoring/log.ts";

@@ -12,7 +12,7 @@ import type { PeerOptions } from "../../src/api/options.ts";
 import { formatKey, readPublicKey } from "../../src/members/credentials.ts";
 import { peerCertificate } from "../../src/members/peer-certificate.ts";
 import { PeerTls } from "../../src/members/peer-tls.ts";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { TestOwner } from "./owner.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";
 

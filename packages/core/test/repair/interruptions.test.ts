@@ -3,7 +3,7 @@ import fs from "node:fs";
 import path from "node:path";
 import Database from "better-sqlite3";
 import { afterEach, expect, test, vi } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { repairFolder } from "../../src/repair/repair-folder.ts";
 import { FREE_BYTES_MIN } from "../../src/store/startup/boot-check.ts";
 import { recordNeighbour, requestRepair } from "../../src/store/damage/damage-mark.ts";

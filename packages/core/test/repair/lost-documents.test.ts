@@ -1,7 +1,7 @@
 /** How documents that a repair could not save appear to readers, writers, consumers and devices. */
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { exportDocuments, exportStates } from "../../src/backup/export-documents.ts";
 import { repairFolder } from "../../src/repair/repair-folder.ts";
 import { Device } from "../faults/device.ts";

@@ -1,7 +1,7 @@
 /** Who may write to a document whose content is lost, and what that does to the loss. */
 import { describe, expect, onTestFinished, test } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { repairFolder } from "../../src/repair/repair-folder.ts";
 import { Device } from "../faults/device.ts";
 import { rootsEqual, settle, startPeer, until } from "../peers.ts";

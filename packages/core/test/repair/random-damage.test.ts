@@ -2,7 +2,7 @@
 import fs from "node:fs";
 import { create, uint32, uint8Array } from "lib0/prng";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { seeds } from "../../../testing/src/rounds.ts";
+import { seeds } from "@yarrow/testing/rounds";
 import { repairFolder } from "../../src/repair/repair-folder.ts";
 import { hasLost } from "../../src/repair/repair-record.ts";
 import { rootsEqual, startPeer, until } from "../peers.ts";

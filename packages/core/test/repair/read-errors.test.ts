@@ -2,7 +2,7 @@
 import fs from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
-import { LONG, sweep } from "../../../testing/src/rounds.ts";
+import { LONG, sweep } from "@yarrow/testing/rounds";
 import { mayRepairItself, readRepairRequest, requestRepair } from "../../src/store/damage/damage-mark.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { burst, failQueries, oneIn, repairWithFailingReads } from "./failing-reads.ts";

@@ -3,7 +3,7 @@ import fs from "node:fs";
 import { join } from "node:path";
 import Database from "better-sqlite3";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { runRepair } from "../../src/repair/open-repaired.ts";
 import { Listener } from "../../src/server/listener.ts";
 import { recordNeighbour } from "../../src/store/damage/damage-mark.ts";

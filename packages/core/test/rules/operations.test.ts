@@ -1,6 +1,6 @@
 /** The table of operations, row by row: each is checked by the rules, or is listed as exempt. */
 import { describe, expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { ROUTES } from "../../src/http/route-list.ts";
 import { OPERATIONS, OTHER_OPERATIONS } from "../../src/scopes/operations.ts";
 import { settle } from "../peers.ts";

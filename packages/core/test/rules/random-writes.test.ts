@@ -1,6 +1,6 @@
 /** Valid and invalid writes at once, through every path of one peer. */
 import { expect, it } from "vitest";
-import { seeds } from "../../../testing/src/rounds.ts";
+import { seeds } from "@yarrow/testing/rounds";
 import { Random } from "../faults/random.ts";
 import { settle, startPeer } from "../peers.ts";
 import { PATCH, PATHS, preparePath, startShop } from "./paths.ts";

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import { z } from "zod";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { runWithTimeout } from "../../src/base/time/run-with-timeout.ts";
 import { createRules } from "../../src/engine/write-rules.ts";
 import { WriteRefusedError } from "../../src/index.ts";

@@ -5,7 +5,7 @@ import type { Socket } from "node:net";
 import { LINK_SUBPROTOCOL } from "@yarrow/protocol";
 import { afterEach, describe, expect, it } from "vitest";
 import { WebSocket } from "ws";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { SESSIONS_MAX, SIGN_IN_FAILURES_MAX } from "../../src/base/limits.ts";
 import { Authorizer } from "../../src/auth/authorize.ts";
 import type { Authorize, UserLimitOptions } from "../../src/api/auth.ts";

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { LINK_SUBPROTOCOL } from "@yarrow/protocol";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { WebSocket } from "ws";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { FileLimit } from "../../src/base/files/file-limit.ts";
 import { LINK_HANDSHAKES_MAX, REQUEST_GRACE_MS } from "../../src/base/limits.ts";
 import { PendingConnections } from "../../src/base/network/pending-connections.ts";

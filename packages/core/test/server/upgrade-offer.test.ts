@@ -7,7 +7,7 @@ import { connect } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { sweep } from "../../../testing/src/rounds.ts";
+import { sweep } from "@yarrow/testing/rounds";
 import { makeAuthority } from "../certificates.ts";
 import { startPeer, temporaryFolder } from "../peers.ts";
 

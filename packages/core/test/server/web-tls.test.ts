@@ -6,7 +6,7 @@ import { connect } from "node:tls";
 import { LINK_SUBPROTOCOL } from "@yarrow/protocol";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { WebSocket } from "ws";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { Problems } from "../../src/base/monitoring/problems.ts";
 import { Certificate } from "../../src/base/network/certificate.ts";
 import { serveWebTls } from "../../src/server/web-tls.ts";

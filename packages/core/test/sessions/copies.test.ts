@@ -2,7 +2,7 @@
 import { getEventListeners } from "node:events";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { connectControl } from "../../src/http/control-client.ts";
 import { CopiesMissingError } from "../../src/documents/document-handle.ts";
 import type { DocumentHandle } from "../../src/api/documents.ts";

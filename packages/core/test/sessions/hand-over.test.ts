@@ -6,7 +6,7 @@ import { seenMarks } from "@yarrow/replica";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
-import { LONG, sweep } from "../../../testing/src/rounds.ts";
+import { LONG, sweep } from "@yarrow/testing/rounds";
 import { VERSIONS_MAX } from "../../src/base/limits.ts";
 import {
   TRANSPORTS,
@@ -16,7 +16,7 @@ import {
   storedText,
   textOf,
   useTransport,
-} from "../../../client/test/clients.ts";
+} from "@yarrow/client/test/clients.ts";
 import { useIndexedDb } from "../indexed-db.ts";
 import { startLine, startPeer, until } from "../peers.ts";
 import { ProviderSocket } from "../provider-socket.ts";

@@ -7,7 +7,7 @@ import * as release3 from "hocuspocus-provider-3";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
-import { LONG, sweep } from "../../../testing/src/rounds.ts";
+import { LONG, sweep } from "@yarrow/testing/rounds";
 import { STATELESS_BYTES_MAX } from "../../src/base/limits.ts";
 import { startPeer, until } from "../peers.ts";
 import { ProviderSocket } from "../provider-socket.ts";

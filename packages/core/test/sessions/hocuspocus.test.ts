@@ -8,7 +8,7 @@ import { HocuspocusProvider as Provider3 } from "hocuspocus-provider-3";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { FIRST_FRAME_MS, HOCUSPOCUS_IDLE_MS, SIGN_IN_FAILURES_MAX } from "../../src/base/limits.ts";
 import { speaksHocuspocus, tokenFrame } from "../../src/sessions/hocuspocus-frames.ts";
 import { startPeer, until } from "../peers.ts";

@@ -7,7 +7,7 @@ import { RELAY_DEFAULTS } from "@yarrow/relay";
 import { expect, onTestFinished, test } from "vitest";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { emulateDom } from "../emulated-dom.ts";
 import { startPeer, until } from "../peers.ts";
 import { ProviderSocket } from "../provider-socket.ts";

@@ -4,7 +4,7 @@ import { HocuspocusProvider as Provider2 } from "hocuspocus-provider-2";
 import { HocuspocusProvider as Provider3 } from "hocuspocus-provider-3";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
-import { sweep } from "../../../testing/src/rounds.ts";
+import { sweep } from "@yarrow/testing/rounds";
 import { settle, startPeer, until } from "../peers.ts";
 import { ProviderSocket } from "../provider-socket.ts";
 import { RELEASES, connectSynced } from "../stock-client.ts";

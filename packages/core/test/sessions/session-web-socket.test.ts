@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
-import { sweep } from "../../../testing/src/rounds.ts";
+import { sweep } from "@yarrow/testing/rounds";
 import { closed, tokenFrame } from "../../src/sessions/hocuspocus-frames.ts";
 import { startPeer, until } from "../peers.ts";
 

@@ -3,7 +3,7 @@ import { randomBytes, randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { WebSocket } from "ws";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import type { Peer } from "../../src/api/peer.ts";
 import {
   CHANNELS_SUBPROTOCOL,
@@ -14,7 +14,7 @@ import {
   PART,
   WINDOW_BYTES,
   encodeFrames,
-} from "../../../client/src/wire/multiplexer.ts";
+} from "@yarrow/client/src/wire/multiplexer.ts";
 import {
   ABANDONED_MS,
   IDLE_CONNECTIONS_MAX,

@@ -3,8 +3,8 @@ import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { keptTexts, startClient, storedText, textOf } from "../../../client/test/clients.ts";
-import { authorize, goOffline } from "../../../client/test/collection/collections.ts";
+import { keptTexts, startClient, storedText, textOf } from "@yarrow/client/test/clients.ts";
+import { authorize, goOffline } from "@yarrow/client/test/collection/collections.ts";
 import { settle, startPeer, temporaryFolder, until } from "../peers.ts";
 import { connectClient, connectSynced } from "../stock-client.ts";
 

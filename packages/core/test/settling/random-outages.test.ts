@@ -3,7 +3,7 @@ import { join } from "node:path";
 import Database from "better-sqlite3";
 import { create, oneOf } from "lib0/prng";
 import { expect, it } from "vitest";
-import { seeds } from "../../../testing/src/rounds.ts";
+import { seeds } from "@yarrow/testing/rounds";
 import { PROJECTION_FILE } from "../../src/features/query/projection-schema.ts";
 import { schedulerOf } from "../delays.ts";
 import { settle, startPeer, temporaryFolder } from "../peers.ts";

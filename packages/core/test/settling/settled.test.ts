@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { describe, expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { showArchived } from "../../src/archive/show-archived.ts";
 import { settled } from "../../src/settling/settled.ts";
 import { schedulerOf, withDelays } from "../delays.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { readCacheUsage } from "../../src/base/caches/cache-accounts.ts";
 import { shrinkCaches } from "../caches.ts";
 import { settle, startPeer } from "../peers.ts";

@@ -5,7 +5,7 @@ import { createServer } from "node:http";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { exportDocuments, spaceArchiveUrl, spaceFolder, summarizeArchive } from "../../src/index.ts";
 import { SqliteStore } from "../../src/store/sqlite-store.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";

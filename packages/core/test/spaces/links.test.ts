@@ -2,7 +2,7 @@
 import fs from "node:fs";
 import { join } from "node:path";
 import { expect, it, vi } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { spaceFolder } from "../../src/scopes/space-name.ts";
 import { Owner } from "../../src/members/owner.ts";
 import { RawClient, varUint } from "../raw-clients.ts";

@@ -2,9 +2,9 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
-import { edited } from "../../../content/test/conflicts/sites.ts";
-import { endingMarks } from "../../../replica/src/document/fences/fence-marks.ts";
+import { LONG } from "@yarrow/testing/rounds";
+import { edited } from "@yarrow/content/test/conflicts/sites.ts";
+import { endingMarks } from "@yarrow/replica/src/document/fences/fence-marks.ts";
 import { ROUTES } from "../../src/http/route-list.ts";
 import { OPERATIONS, OTHER_OPERATIONS } from "../../src/scopes/operations.ts";
 import { contentOf, orphan } from "../features/conflicts/outage.ts";

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { WebSocket } from "ws";
 import { spaceFolder, spaceNameProblem } from "../../src/scopes/space-name.ts";
 import { ROUTES } from "../../src/http/route-list.ts";

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { ERASURE_STEP } from "@yarrow/protocol";
 import { expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { exportStates } from "../../src/index.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { namesOf, put, textOf, updateOf } from "./hosts.ts";

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import Database from "better-sqlite3";
 import { expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { restoreBackup, restorePast } from "../../src/index.ts";
 import { startPeer, temporaryFolder } from "../peers.ts";
 

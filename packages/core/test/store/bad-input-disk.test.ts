@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import Database from "better-sqlite3";
 import { beforeAll, describe, expect, it } from "vitest";
-import { LONG, sweep } from "../../../testing/src/rounds.ts";
+import { LONG, sweep } from "@yarrow/testing/rounds";
 import { createPeer } from "../../src/peer/create-peer.ts";
 import type { Peer } from "../../src/api/peer.ts";
 import { HonestClients } from "../honest-clients.ts";

@@ -4,7 +4,7 @@
  */
 import fs from "node:fs";
 import { flushCompileCache } from "node:module";
-import { append } from "../../../replica/test/store-samples.ts";
+import { append } from "@yarrow/replica/test/store-samples.ts";
 import { openSqliteStore } from "../../src/store/open-store.ts";
 
 // Node would write it at an exit, which a killed process has not.

@@ -5,7 +5,7 @@ import path from "node:path";
 import { createInterface } from "node:readline";
 import Database from "better-sqlite3";
 import { expect, test } from "vitest";
-import { LONG, rounds } from "../../../testing/src/rounds.ts";
+import { LONG, rounds } from "@yarrow/testing/rounds";
 import {
   append,
   plain,
@@ -13,7 +13,7 @@ import {
   readEverything,
   segment,
   writeEverything,
-} from "../../../replica/test/store-samples.ts";
+} from "@yarrow/replica/test/store-samples.ts";
 import { openSqliteStore } from "../../src/store/open-store.ts";
 import { makeTemporaryFolder } from "./temporary-folder.ts";
 

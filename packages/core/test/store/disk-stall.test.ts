@@ -1,7 +1,7 @@
 /** A real peer whose disk hangs for longer than its clients should wait. */
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { DISK_STALL_MS } from "../../src/base/limits.ts";
 import { DISK_STALLED, DiskStall } from "../../src/store/durability/disk-stall.ts";
 import { QUICK_DISK_STALL } from "../delays.ts";

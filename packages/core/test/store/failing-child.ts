@@ -2,7 +2,7 @@
 import fs from "node:fs";
 import Database from "better-sqlite3";
 import { YarrowError } from "@yarrow/protocol";
-import { append } from "../../../replica/test/store-samples.ts";
+import { append } from "@yarrow/replica/test/store-samples.ts";
 import { openSqliteStore } from "../../src/store/open-store.ts";
 
 const store = openSqliteStore({ folder: process.argv[2] ?? "", durability: "full", now: () => 1 });

@@ -3,7 +3,7 @@ import fs from "node:fs";
 import path from "node:path";
 import Database from "better-sqlite3";
 import { expect, test } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { checkFile } from "../../src/repair/file-check.ts";
 import { readRepairRequest, recordNeighbour } from "../../src/store/damage/damage-mark.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";

@@ -1,7 +1,7 @@
 /** Damage as a disk does it: bits of stored blobs, changed past the store. */
 import path from "node:path";
 import Database from "better-sqlite3";
-import type { StoreDamage } from "../../../replica/test/store-contract.ts";
+import type { StoreDamage } from "@yarrow/replica/test/store-contract.ts";
 
 /** Flips the lowest bit of the first byte of a blob in every row that fits; returns in how many. */
 export function flipBit(

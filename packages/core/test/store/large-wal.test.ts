@@ -3,7 +3,7 @@ import { copyFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import Database from "better-sqlite3";
 import { expect, it, vi } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { IdleCheckpoint } from "../../src/store/durability/idle-checkpoint.ts";
 import { HonestClients } from "../honest-clients.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";

@@ -3,7 +3,7 @@ import { readFileSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import Database from "better-sqlite3";
 import { expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { Connection } from "../../src/store/connections/connection.ts";
 import { SCHEMA_1 } from "../../src/store/schema.ts";
 import { ScrubSchedule } from "../../src/store/scrubbing/scrub-schedule.ts";

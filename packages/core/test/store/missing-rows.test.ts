@@ -4,7 +4,7 @@ import path from "node:path";
 import Database from "better-sqlite3";
 import { expect, test } from "vitest";
 import * as Y from "yjs";
-import { append, putDocument } from "../../../replica/test/store-samples.ts";
+import { append, putDocument } from "@yarrow/replica/test/store-samples.ts";
 import { openSqliteStore, recordBoot } from "../../src/store/open-store.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";
 import { connectClient, connectSynced } from "../stock-client.ts";

@@ -6,7 +6,7 @@ import { createInterface } from "node:readline";
 import Database from "better-sqlite3";
 import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { YarrowError } from "@yarrow/protocol";
-import { append, readEverything, writeEverything } from "../../../replica/test/store-samples.ts";
+import { append, readEverything, writeEverything } from "@yarrow/replica/test/store-samples.ts";
 import { FREE_BYTES_MIN, checkFreeSpace, checkSqliteVersion } from "../../src/store/startup/boot-check.ts";
 import { FILES_CHECK_MS } from "../../src/store/connections/connection.ts";
 import { networkDiskUnder } from "../../src/store/startup/network-disk.ts";

@@ -8,7 +8,7 @@ import fs from "node:fs";
 import { join } from "node:path";
 import Database from "better-sqlite3";
 import { expect, onTestFinished, test } from "vitest";
-import { LONG, rounds } from "../../../testing/src/rounds.ts";
+import { LONG, rounds } from "@yarrow/testing/rounds";
 import { openSqliteStore } from "../../src/store/open-store.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { connectSynced } from "../stock-client.ts";

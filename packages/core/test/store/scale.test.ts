@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import type { NodePath } from "@yarrow/protocol";
-import { append, bytes, keyOf } from "../../../replica/test/store-samples.ts";
+import { append, bytes, keyOf } from "@yarrow/replica/test/store-samples.ts";
 import { openSqliteStore } from "../../src/store/open-store.ts";
 import { makeTemporaryFolder } from "./temporary-folder.ts";
 

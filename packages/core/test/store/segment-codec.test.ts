@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { LogSegment } from "@yarrow/replica";
-import { LONG } from "../../../testing/src/rounds.ts";
-import { plain } from "../../../replica/test/store-samples.ts";
+import { LONG } from "@yarrow/testing/rounds";
+import { plain } from "@yarrow/replica/test/store-samples.ts";
 import { decodeSegments, encodeSegments } from "../../src/store/tables/segment-codec.ts";
 
 const SEGMENTS: readonly LogSegment[] = [

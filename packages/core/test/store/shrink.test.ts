@@ -6,7 +6,7 @@ import { createInterface } from "node:readline";
 import Database from "better-sqlite3";
 import { StoreFullError } from "@yarrow/replica";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { LONG, rounds } from "../../../testing/src/rounds.ts";
+import { LONG, rounds } from "@yarrow/testing/rounds";
 import { verifyBackup } from "../../src/backup/verify-backup.ts";
 import { Connection } from "../../src/store/connections/connection.ts";
 import { convertAtStartup } from "../../src/store/disk-space/conversion.ts";

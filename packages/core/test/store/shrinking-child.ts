@@ -1,7 +1,7 @@
 /** Shrinks the store in the given folder. Before each batch, it commits a log row and prints the row's sequence. */
 import fs from "node:fs";
 import { flushCompileCache } from "node:module";
-import { append } from "../../../replica/test/store-samples.ts";
+import { append } from "@yarrow/replica/test/store-samples.ts";
 import { openSqliteStore } from "../../src/store/open-store.ts";
 
 // Node would write it at an exit, which a killed process has not.

@@ -6,7 +6,7 @@ import Database from "better-sqlite3";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import type { Peer } from "../../src/api/peer.ts";
 import type { PeerOptions } from "../../src/api/options.ts";
 import { BACKLOG_BYTES_MAX } from "../../src/base/limits.ts";

@@ -1,8 +1,8 @@
 import fs from "node:fs";
 import os from "node:os";
 import path from "node:path";
-import type { StoreFixture } from "../../../replica/test/store-contract.ts";
-import { storeContract } from "../../../replica/test/store-contract.ts";
+import type { StoreFixture } from "@yarrow/replica/test/store-contract.ts";
+import { storeContract } from "@yarrow/replica/test/store-contract.ts";
 import { openSqliteStore } from "../../src/store/open-store.ts";
 import { damageIn } from "./flip-bits.ts";
 

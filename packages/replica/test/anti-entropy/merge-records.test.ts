@@ -4,7 +4,7 @@ import { Surplus } from "../../src/anti-entropy/surplus.ts";
 import type { Effect } from "../../src/effect.ts";
 import { Link } from "../../src/links/link.ts";
 import { MergeRecords } from "../../src/anti-entropy/merge-records.ts";
-import { HELLO } from "../../../protocol/test/samples.ts";
+import { HELLO } from "@yarrow/protocol/test/samples.ts";
 
 function linkTo(number: number): Link {
   const link = new Link(number, undefined, { role: "writer", follows: false, wish: "keep" }, 0, 1_000);

@@ -2,7 +2,7 @@ import type { PeerId } from "@yarrow/protocol";
 import { DOCUMENT_BYTES_MAX, FENCE_IDS_MAX } from "@yarrow/protocol";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { Catalog } from "../../src/catalog/catalog.ts";
 import { commitChanges, mendDocument } from "../../src/catalog/commit.ts";
 import type { ReplicaConfig } from "../../src/config.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import * as Y from "yjs";
 import { fromHex, toHex } from "@yarrow/protocol";
-import { LONG, seeds } from "../../../testing/src/rounds.ts";
+import { LONG, seeds } from "@yarrow/testing/rounds";
 import { absorb, absorbAny, type Absorbed } from "../../src/document/lattice/absorb.ts";
 import { createFingerprintKey, equalFingerprints } from "../../src/document/lattice/fingerprint.ts";
 import { clusterIdOf } from "../../src/document/names/keys.ts";

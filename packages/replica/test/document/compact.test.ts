@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import * as Y from "yjs";
-import { LONG, seeds } from "../../../testing/src/rounds.ts";
+import { LONG, seeds } from "@yarrow/testing/rounds";
 import { collectUpdates } from "../../src/document/updates/compact.ts";
 import { contentDigest } from "../../src/document/values/content-digest.ts";
 import { createRandom, editRandomly, randomSession } from "./random-edits.ts";

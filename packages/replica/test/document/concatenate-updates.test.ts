@@ -1,7 +1,7 @@
 /** Updates that follow each other are merged by their bytes, to the same document that Yjs makes of them. */
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { seeds } from "../../../testing/src/rounds.ts";
+import { seeds } from "@yarrow/testing/rounds";
 import { concatenateUpdates } from "../../src/document/updates/concatenate-updates.ts";
 import { encodeDeleteSet } from "../../src/document/encoding/delete-set.ts";
 import { Ranges } from "../../src/document/encoding/ranges.ts";

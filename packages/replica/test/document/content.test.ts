@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import * as Y from "yjs";
-import { LONG, seeds } from "../../../testing/src/rounds.ts";
+import { LONG, seeds } from "@yarrow/testing/rounds";
 import { contentDigest } from "../../src/document/values/content-digest.ts";
 import { mergeUpdates } from "../../src/document/updates/merge.ts";
 import { readRoots } from "../../src/document/values/read-roots.ts";

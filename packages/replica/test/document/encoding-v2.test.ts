@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import * as Y from "yjs";
-import { LONG, seeds } from "../../../testing/src/rounds.ts";
+import { LONG, seeds } from "@yarrow/testing/rounds";
 import { contentDigest } from "../../src/document/values/content-digest.ts";
 import { convertFromV2, isEncodingV2 } from "../../src/document/encoding/encoding-v2.ts";
 import { scanUpdate } from "../../src/document/encoding/scan-update.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { toHex, type ClusterId, type DocumentKey } from "@yarrow/protocol";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { fenceDigest } from "../../src/document/fences/fence.ts";
 import {
   addDeletes,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { rounds, seeds } from "../../../testing/src/rounds.ts";
+import { rounds, seeds } from "@yarrow/testing/rounds";
 import { compactUpdates } from "../../src/document/updates/compact.ts";
 import { joinTyping } from "../../src/document/updates/join-typing.ts";
 import { scanUpdate } from "../../src/document/encoding/scan-update.ts";

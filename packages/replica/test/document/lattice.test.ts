@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import * as Y from "yjs";
 import { toHex, type YarrowErrorCode } from "@yarrow/protocol";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { absorb } from "../../src/document/lattice/absorb.ts";
 import { compactUpdates } from "../../src/document/updates/compact.ts";
 import { contentDigest } from "../../src/document/values/content-digest.ts";

@@ -1,7 +1,7 @@
 import { expect, test, vi } from "vitest";
 import * as Y from "yjs";
 import { toHex } from "@yarrow/protocol";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { absorb } from "../../src/document/lattice/absorb.ts";
 import { contentDigest } from "../../src/document/values/content-digest.ts";
 import { doWork } from "../../src/work/do-work.ts";

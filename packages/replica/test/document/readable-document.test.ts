@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import * as Y from "yjs";
-import { rounds, seeds } from "../../../testing/src/rounds.ts";
+import { rounds, seeds } from "@yarrow/testing/rounds";
 import { mergeUpdates } from "../../src/document/updates/merge.ts";
 import { readRoots } from "../../src/document/values/read-roots.ts";
 import { ReadableDocument } from "../../src/document/values/readable-document.ts";

@@ -2,7 +2,7 @@ import * as encoding from "lib0/encoding";
 import { expect, test } from "vitest";
 import * as Y from "yjs";
 import { YarrowError, fromHex, toHex } from "@yarrow/protocol";
-import { rounds, seeds } from "../../../testing/src/rounds.ts";
+import { rounds, seeds } from "@yarrow/testing/rounds";
 import { ByteReader } from "../../src/document/encoding/byte-reader.ts";
 import { scanUpdate } from "../../src/document/encoding/scan-update.ts";
 import { createRandom, editRandomly, randomSession } from "./random-edits.ts";

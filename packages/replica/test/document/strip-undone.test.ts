@@ -1,7 +1,7 @@
 import * as prng from "lib0/prng";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { seeds } from "../../../testing/src/rounds.ts";
+import { seeds } from "@yarrow/testing/rounds";
 import { scanUpdate } from "../../src/document/encoding/scan-update.ts";
 import { contributionOf } from "../../src/document/lattice/absorb.ts";
 import { stripUndone } from "../../src/document/updates/strip-undone.ts";

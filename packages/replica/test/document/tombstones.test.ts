@@ -1,7 +1,7 @@
 import * as encoding from "lib0/encoding";
 import { expect, test } from "vitest";
 import * as Y from "yjs";
-import { seeds } from "../../../testing/src/rounds.ts";
+import { seeds } from "@yarrow/testing/rounds";
 import { contentDigest } from "../../src/document/values/content-digest.ts";
 import { Layout } from "../../src/document/structs/layout.ts";
 import { loadDoc } from "../../src/document/values/load-doc.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import * as Y from "yjs";
-import { LONG, seeds } from "../../../testing/src/rounds.ts";
+import { LONG, seeds } from "@yarrow/testing/rounds";
 import { absorb } from "../../src/document/lattice/absorb.ts";
 import { contentDigest } from "../../src/document/values/content-digest.ts";
 import { createFingerprintKey } from "../../src/document/lattice/fingerprint.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import * as Y from "yjs";
-import { rounds } from "../../../testing/src/rounds.ts";
+import { rounds } from "@yarrow/testing/rounds";
 import { decodeStateVector } from "../../src/document/encoding/state-vector.ts";
 import { WithheldUpdate } from "../../src/document/updates/withheld-update.ts";
 

@@ -2,7 +2,7 @@
 import { DOCUMENT_BYTES_MAX } from "@yarrow/protocol";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { SetWriter } from "../../src/history/set-writer.ts";
 import { MemoryStore } from "../../src/memory/memory-store.ts";
 import { CLUSTER, Cluster, Editor, peerIdOf } from "./cluster.ts";

@@ -1,7 +1,7 @@
 /** Snapshots, the history window, and joins that are encoded once. */
 import { describe, expect, it, vi } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { doWork } from "../../src/work/do-work.ts";
 import { decodeStateVector } from "../../src/document/encoding/state-vector.ts";
 import type { Peer } from "./cluster.ts";

@@ -1,6 +1,6 @@
 /** Flipped bits on the disk: what survives is served, what is lost comes back from others. */
 import { describe, expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import type { MemoryStore } from "../../src/memory/memory-store.ts";
 import type { Peer } from "./cluster.ts";
 import { Cluster, Editor, textOf } from "./cluster.ts";

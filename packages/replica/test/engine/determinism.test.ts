@@ -2,7 +2,7 @@ import { digest as sha256 } from "lib0/hash/sha256";
 import { encodeUtf8 } from "lib0/string";
 import { toHex } from "@yarrow/protocol";
 import { expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { createRandom } from "../document/random-edits.ts";
 import { Cluster, Editor } from "./cluster.ts";
 

@@ -1,6 +1,6 @@
 /** The limit on a document is on what it holds, not on what is stored of it. */
 import { describe, expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { Cluster, Editor, textOf } from "./cluster.ts";
 import type { Peer } from "./cluster.ts";
 

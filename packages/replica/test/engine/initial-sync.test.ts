@@ -2,7 +2,7 @@
 import type { DocumentKey } from "@yarrow/protocol";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG, sweep } from "../../../testing/src/rounds.ts";
+import { LONG, sweep } from "@yarrow/testing/rounds";
 import { boundsOf, isSparse, Slices, slicesOf } from "../../src/anti-entropy/slices.ts";
 import { documentKey } from "../../src/document/names/keys.ts";
 import type { Event } from "../../src/event.ts";

@@ -1,6 +1,6 @@
 /** Sites that can only dial out, and the office that they all dial. */
 import { describe, expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { MemoryStore } from "../../src/memory/memory-store.ts";
 import { Cluster, Editor, peerIdOf } from "./cluster.ts";
 import type { Peer } from "./cluster.ts";

@@ -1,7 +1,7 @@
 /** What a peer does depends on what it holds now, and not on everything that ever happened. */
 import * as encoding from "lib0/encoding";
 import { expect, it, vi } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { Lattice } from "../../src/document/lattice/lattice.ts";
 import { decodeToken } from "../../src/lag/token.ts";
 import { Cluster, Editor, textOf } from "./cluster.ts";

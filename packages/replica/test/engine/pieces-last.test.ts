@@ -1,6 +1,6 @@
 /** The order in which peers catch up after an outage. All times are simulated. */
 import { expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { PIECE_PREFIX, isPieceName } from "../../src/document/names/reserved-names.ts";
 import { Cluster, Editor } from "./cluster.ts";
 

@@ -2,7 +2,7 @@
 import type { Message } from "@yarrow/protocol";
 import { decodeFrame } from "@yarrow/protocol";
 import { describe, expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { Cluster, peerIdOf } from "./cluster.ts";
 import { QUICK, Stranger, inViews, isSymmetric, isWhole, linked, pass } from "./views-scene.ts";
 

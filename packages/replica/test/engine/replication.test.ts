@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { Cluster, Editor, textOf } from "./cluster.ts";
 
 describe("one peer", () => {

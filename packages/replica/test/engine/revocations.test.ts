@@ -1,7 +1,7 @@
 /** The order of revocations and content on links, and what happens when revocations cannot be sent or stored. */
 import { REVOCATIONS_ROUND, encodeFrame, encodeMessage } from "@yarrow/protocol";
 import { describe, expect, it, vi } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { REVOCATIONS_PREFIX } from "../../src/document/names/reserved-names.ts";
 import { isComparison } from "../../src/revocations/comparison.ts";
 import { StoreFullError } from "../../src/store.ts";

@@ -1,6 +1,6 @@
 /** Roles that change at random while peers write, restart, and lose each other: what was acknowledged stays, and nobody gets stuck. */
 import { expect, it } from "vitest";
-import { seeds } from "../../../testing/src/rounds.ts";
+import { seeds } from "@yarrow/testing/rounds";
 import type { Peer } from "./cluster.ts";
 import { Cluster, Editor, textOf } from "./cluster.ts";
 

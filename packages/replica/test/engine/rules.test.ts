@@ -2,7 +2,7 @@
 import { create, int32, oneOf } from "lib0/prng";
 import { describe, expect, it, vi } from "vitest";
 import * as Y from "yjs";
-import { seeds } from "../../../testing/src/rounds.ts";
+import { seeds } from "@yarrow/testing/rounds";
 import { readRoots } from "../../src/document/values/read-roots.ts";
 import { CHECKED_BYTES_MAX } from "../../src/rules/limits.ts";
 import { ViewBudget } from "../../src/rules/view-budget.ts";

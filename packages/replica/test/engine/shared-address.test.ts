@@ -1,6 +1,6 @@
 /** One address for all peers: a headless service, a name with several addresses, a load balancer. */
 import { describe, expect, it } from "vitest";
-import { sweep } from "../../../testing/src/rounds.ts";
+import { sweep } from "@yarrow/testing/rounds";
 import { Cluster } from "./cluster.ts";
 import type { Peer } from "./cluster.ts";
 

@@ -1,6 +1,6 @@
 /** What an office knows of its sites: which are away, and what each reports. */
 import { describe, expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import type { Neighbour } from "../../src/index.ts";
 import { findReplaced } from "../../src/sites/replacement.ts";
 import { Cluster, peerIdOf } from "./cluster.ts";

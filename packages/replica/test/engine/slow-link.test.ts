@@ -1,6 +1,6 @@
 /** Live edits on a slow link that also carries large transfers. All times are simulated. */
 import { describe, expect, it } from "vitest";
-import { LONG, sweep } from "../../../testing/src/rounds.ts";
+import { LONG, sweep } from "@yarrow/testing/rounds";
 import type { Peer } from "./cluster.ts";
 import { Cluster, Editor, textOf } from "./cluster.ts";
 

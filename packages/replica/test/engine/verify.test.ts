@@ -1,6 +1,6 @@
 /** Proving that replicas are equal, or naming what differs. */
 import { describe, expect, it } from "vitest";
-import { LONG, sweep } from "../../../testing/src/rounds.ts";
+import { LONG, sweep } from "@yarrow/testing/rounds";
 import { createFingerprintKey, digestDocument } from "../../src/document/lattice/fingerprint.ts";
 import { documentKey } from "../../src/document/names/keys.ts";
 import { SetTree } from "../../src/set-tree/set-tree.ts";

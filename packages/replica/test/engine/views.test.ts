@@ -2,7 +2,7 @@
 import type { Hello, ProcessId } from "@yarrow/protocol";
 import { decodeFrame, encodeFrame, encodeMessage } from "@yarrow/protocol";
 import { describe, expect, it } from "vitest";
-import { LONG, sweep } from "../../../testing/src/rounds.ts";
+import { LONG, sweep } from "@yarrow/testing/rounds";
 import { Cluster, Editor, peerIdOf } from "./cluster.ts";
 import {
   NOWHERE,

@@ -1,6 +1,6 @@
 /** What a store tells of the past is what its replica served then. */
 import { describe, expect, it } from "vitest";
-import { LONG, seeds } from "../../../testing/src/rounds.ts";
+import { LONG, seeds } from "@yarrow/testing/rounds";
 import { canonicalText } from "../../src/document/values/canonical-value.ts";
 import { contentDigest } from "../../src/document/values/content-digest.ts";
 import { readRoots } from "../../src/document/values/read-roots.ts";

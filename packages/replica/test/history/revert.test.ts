@@ -1,7 +1,7 @@
 /** Going back: exact, small, and kind to what others write meanwhile. */
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { rounds } from "../../../testing/src/rounds.ts";
+import { rounds } from "@yarrow/testing/rounds";
 import { loadDoc } from "../../src/document/values/load-doc.ts";
 import { describeDoc, isLive } from "../../src/history/content-text.ts";
 import { revertUpdate } from "../../src/history/revert.ts";

@@ -1,6 +1,6 @@
 /** A shop's server has a link to a till on its own network, and loses its line to the office. */
 import { expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { Cluster } from "../engine/cluster.ts";
 import { MINUTE_MS } from "./scene.ts";
 

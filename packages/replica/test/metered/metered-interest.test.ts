@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { seeds } from "../../../testing/src/rounds.ts";
+import { seeds } from "@yarrow/testing/rounds";
 import { documentKey } from "../../src/document/names/keys.ts";
 import type { Cluster, Peer } from "../engine/cluster.ts";
 import { Editor } from "../engine/cluster.ts";

@@ -2,7 +2,7 @@ import type { DocumentKey, Message, PeerId } from "@yarrow/protocol";
 import { NODES_PER_MESSAGE_MAX, toHex } from "@yarrow/protocol";
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { LONG } from "../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { Responder } from "../../src/anti-entropy/responder.ts";
 import { PATHS_IN_BREADTH_MAX, Round } from "../../src/anti-entropy/round.ts";
 import { createFingerprintKey, digestDocument, sumContribution } from "../../src/document/lattice/fingerprint.ts";

@@ -4,7 +4,7 @@ import path from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { describe, expect, test } from "vitest";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { openObjectStore } from "../../../src/archive/object-store/open-object-store.ts";
 import { makeTemporaryFolder } from "../../store/temporary-folder.ts";
 import { describeObjectStore } from "./store-contract.ts";

@@ -4,7 +4,7 @@ import http from "node:http";
 import path from "node:path";
 import { inspect } from "node:util";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { CredentialSource } from "../../../src/archive/object-store/credentials.ts";
 import { readS3Address, urlOf } from "../../../src/archive/object-store/s3-address.ts";
 import { readProfile } from "../../../src/archive/object-store/shared-config.ts";

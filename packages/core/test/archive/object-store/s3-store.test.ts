@@ -2,7 +2,7 @@ import fs from "node:fs";
 import path from "node:path";
 import { inspect } from "node:util";
 import { describe, expect, test } from "vitest";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { openS3Store } from "../../../src/archive/object-store/s3-store.ts";
 import { makeTemporaryFolder } from "../../store/temporary-folder.ts";
 import { describeObjectStore } from "./store-contract.ts";

@@ -1,7 +1,7 @@
 /** The guarantee for edits that meet after an outage, as users of real editors see it; see ../README.md. */
 import { expect, it, vi } from "vitest";
 import * as Y from "yjs";
-import { IS_FULL_RUN, LONG, sweep } from "../../../../testing/src/rounds.ts";
+import { IS_FULL_RUN, LONG, sweep } from "@yarrow/testing/rounds";
 import { Searcher } from "../../../src/features/conflicts/searcher.ts";
 import { waitUntil } from "../sites.ts";
 import { dismissConflict, editInTab, restoreConflict, write } from "./actions.ts";

@@ -5,8 +5,12 @@ import { createServer } from "node:http";
 import { gunzipSync } from "node:zlib";
 import { build } from "esbuild";
 
-const RELEASES = new URL("../../../../../apps/acceptance/releases/daemons/", import.meta.url);
-const released = (version) => String(gunzipSync(readFileSync(new URL(`${version}/client.js.gz`, RELEASES))));
+const released = (version) =>
+  String(
+    gunzipSync(
+      readFileSync(new URL(import.meta.resolve(`@yarrow/acceptance/releases/daemons/${version}/client.js.gz`))),
+    ),
+  );
 const CURRENT = ["index", "collection", "files", "outbox"].map(
   (entry) => `export * from "../../../../client/src/${entry}.ts";`,
 );

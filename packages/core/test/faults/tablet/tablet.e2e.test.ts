@@ -1,7 +1,7 @@
 /** The fault test of a device, in Chromium; see ../README.md. */
 import { afterAll, beforeAll, expect, it, onTestFailed } from "vitest";
-import { launchBrowser } from "../../../../browsers/src/chromium.ts";
-import { seeds } from "../../../../testing/src/rounds.ts";
+import { launchBrowser } from "@yarrow/browsers/chromium";
+import { seeds } from "@yarrow/testing/rounds";
 import { serveSite } from "./site.ts";
 import { runSteps } from "./steps.ts";
 import { NOTES, Tablet } from "./tablet.ts";

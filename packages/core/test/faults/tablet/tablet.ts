@@ -1,7 +1,7 @@
 /** One browser profile with two tabs, its lines to two peers, and the ledger of its user's work. */
 import { text as readText } from "node:stream/consumers";
 import { onTestFinished } from "vitest";
-import { Wire } from "../../../../client/test/clients.ts";
+import { Wire } from "@yarrow/client/test/clients.ts";
 import { startPeer } from "../../peers.ts";
 import { waitUntil } from "../sites.ts";
 

@@ -1,7 +1,7 @@
 import { cpSync } from "node:fs";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { readAttributions, resolveAttributions } from "../../../src/features/authors/authorship.ts";
 import { withSnapshot } from "../../../src/store/connections/snapshots.ts";
 import { connectControl } from "../../../src/http/control-client.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { LEDGER_ROOT, formatAttributions } from "../../../src/features/authors/attributions.ts";
 import { OBSOLETE_MAX, planPruning } from "../../../src/features/authors/plan-pruning.ts";
 import { withSnapshot } from "../../../src/store/connections/snapshots.ts";

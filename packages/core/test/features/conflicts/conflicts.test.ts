@@ -1,7 +1,7 @@
 /** Finding, listing, restoring and dismissing conflicts, on real peers. */
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { askPeer } from "../../ask.ts";
 import { settle, startPeer, temporaryFolder } from "../../peers.ts";
 import { MARKDOWN, PLAN, contentOf, cut, edit, heal, offlineUser, orphan, patch, removeRoof } from "./outage.ts";

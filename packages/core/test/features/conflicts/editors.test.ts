@@ -1,7 +1,7 @@
 /** The merges of `editors.test.ts` in the content package that an editor repairs, on real peers. */
 import { expect, it } from "vitest";
-import { LONG, rounds } from "../../../../testing/src/rounds.ts";
-import { EDITORS, editApart, open, wordsIn } from "../../../../content/test/conflicts/bindings.ts";
+import { LONG, rounds } from "@yarrow/testing/rounds";
+import { EDITORS, editApart, open, wordsIn } from "@yarrow/content/test/conflicts/bindings.ts";
 import { cut, heal, split, textsOf } from "./outage.ts";
 
 it.each(Object.keys(EDITORS))("[CNF11] opening a merged page in %s loses no word", LONG, async (editor) => {

@@ -3,7 +3,7 @@ import { applySharedPatch } from "@yarrow/content/shared-patch";
 import { showCommonHistory } from "@yarrow/replica";
 import { expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
-import { LONG, seeds } from "../../../../testing/src/rounds.ts";
+import { LONG, seeds } from "@yarrow/testing/rounds";
 import { Writer } from "../../../src/documents/writer.ts";
 import { CONFLICTS_MAX } from "../../../src/features/conflicts/limits.ts";
 import { Random } from "../../faults/random.ts";

@@ -3,7 +3,7 @@ import { applySharedPatch } from "@yarrow/content/shared-patch";
 import { describe, expect, it, vi } from "vitest";
 import { YKeyValue } from "y-utility/y-keyvalue";
 import * as Y from "yjs";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { TrailingFiles } from "../../../src/features/conflicts/trailing-files.ts";
 import { schedulerOf, withDelays } from "../../delays.ts";
 import { restoreAsListed } from "../../faults/conflicts.ts";

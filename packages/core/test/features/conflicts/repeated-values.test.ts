@@ -3,7 +3,7 @@
  * Values come from a handful, so they are counted. The real library opens the document after every step.
  */
 import { describe, expect, it } from "vitest";
-import { seeds } from "../../../../testing/src/rounds.ts";
+import { seeds } from "@yarrow/testing/rounds";
 import { Random } from "../../faults/random.ts";
 import { MODELS, visit } from "./boards.ts";
 import { cut, heal, split } from "./outage.ts";

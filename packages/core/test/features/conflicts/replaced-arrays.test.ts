@@ -2,7 +2,7 @@
 import { applySharedPatch } from "@yarrow/content/shared-patch";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { seeds } from "../../../../testing/src/rounds.ts";
+import { seeds } from "@yarrow/testing/rounds";
 import { Random } from "../../faults/random.ts";
 import { startPeer } from "../../peers.ts";
 import { edit, offlineUser } from "./outage.ts";

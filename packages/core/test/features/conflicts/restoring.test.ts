@@ -2,7 +2,7 @@
 import { applySharedPatch } from "@yarrow/content/shared-patch";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { AWAIT_DELETED_STATES } from "../../delays.ts";
 import { restoreAsListed } from "../../faults/conflicts.ts";
 import { caller } from "../../integration/application.ts";

@@ -10,7 +10,7 @@ import { SqliteStore } from "../../../src/store/sqlite-store.ts";
 import { shrinkCaches } from "../../caches.ts";
 import { settle, startLine, startPeer, until } from "../../peers.ts";
 import { connectSynced } from "../../stock-client.ts";
-import { authorize, base64, post, put } from "../../../../client/test/collection/collections.ts";
+import { authorize, base64, post, put } from "@yarrow/client/test/collection/collections.ts";
 import { cut } from "../versions/helpers.ts";
 import { MARKDOWN, PLAN, contentOf, edit, offlineUser, patch, removeRoof, textsOf, typing } from "./outage.ts";
 

@@ -2,7 +2,7 @@
 import { applySharedPatch } from "@yarrow/content/shared-patch";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG, seeds } from "../../../../testing/src/rounds.ts";
+import { LONG, seeds } from "@yarrow/testing/rounds";
 import { DISMISSALS_AT_ONCE } from "../../../src/features/conflicts/limits.ts";
 import { restoreValues } from "../../faults/conflicts.ts";
 import { Random } from "../../faults/random.ts";

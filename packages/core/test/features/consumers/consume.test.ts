@@ -2,7 +2,7 @@ import fs from "node:fs";
 import { join } from "node:path";
 import { RESERVED_PREFIX } from "@yarrow/replica";
 import { describe, expect, test } from "vitest";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { restoreBackup } from "../../../src/backup/offline.ts";
 import { ServedNames } from "../../../src/scopes/served-names.ts";
 import { Backlog } from "../../../src/features/consumers/backlog.ts";

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { Backlog, stateOf } from "../../../src/features/consumers/backlog.ts";
 import { CONSUMER_PAGE_ROWS, CONSUMER_QUEUE_MAX } from "../../../src/features/consumers/consumer-limits.ts";
 import { DeliveryOrder } from "../../../src/features/consumers/delivery-order.ts";

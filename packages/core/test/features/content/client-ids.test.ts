@@ -1,9 +1,9 @@
 /** The Yjs client ids that a peer writes under: their size, their number, and retries. */
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../testing/src/rounds.ts";
-import { editRoot } from "../../../../content/src/convert.ts";
-import { recordEdit } from "../../../../content/src/record-edit.ts";
+import { LONG } from "@yarrow/testing/rounds";
+import { editRoot } from "@yarrow/content/src/convert.ts";
+import { recordEdit } from "@yarrow/content/src/record-edit.ts";
 import { OlderPeers } from "../../../src/documents/older-peers.ts";
 import { OwnClients, OwnWritesTable } from "../../../src/documents/own-clients.ts";
 import { askPeer } from "../../ask.ts";

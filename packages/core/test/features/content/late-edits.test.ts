@@ -1,13 +1,13 @@
 /** Edits that reach a peer after a write has moved or deleted their block. */
-import { encodeIdSet } from "../../../../content/src/model/id-sets.ts";
+import { encodeIdSet } from "@yarrow/content/src/model/id-sets.ts";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { LateEdits } from "../../../src/features/content/late-edits.ts";
 import { openCaches } from "../../caches.ts";
 import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../../peers.ts";
 import { offlineUser } from "../conflicts/outage.ts";
-import { comment, copyOf, mention, node, paragraph, read, shown, text } from "../../../../content/test/editor.ts";
+import { comment, copyOf, mention, node, paragraph, read, shown, text } from "@yarrow/content/test/editor.ts";
 
 const MARKDOWN = { format: "markdown" };
 const [OLD, MOVED] = ["One day.\n\nTwo.\n\nThree.\n\nFour.", "Two.\n\nThree.\n\nFour.\n\nOne day."];

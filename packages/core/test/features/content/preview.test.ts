@@ -3,7 +3,7 @@ import { DOCUMENT_BYTES_MAX } from "@yarrow/protocol";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { askPeer } from "../../ask.ts";
 import { startPeer, temporaryFolder } from "../../peers.ts";
-import { node, paragraph } from "../../../../content/test/editor.ts";
+import { node, paragraph } from "@yarrow/content/test/editor.ts";
 
 const PLAN = "# Plan\n\nWe ship **soon**.\n";
 

@@ -3,7 +3,7 @@
  * content instead of changing these.
  */
 import * as Y from "yjs";
-import type { Random } from "../../../../replica/test/document/random-edits.ts";
+import type { Random } from "@yarrow/replica/test/document/random-edits.ts";
 
 const WORDS = "the of and pump valve seal motor Monday Friday draft final check 12 über 漢字 😀".split(" ");
 const MARKS = ["**W**", "_W_", "`W`", "~~W~~", "[W](https://example.com/a)"];

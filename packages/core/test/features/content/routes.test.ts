@@ -1,11 +1,11 @@
 /** Content over HTTP and in the embedding API, on real peers. */
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { TASKS } from "../../../src/features/content/content-jobs.ts";
 import { askPeer } from "../../ask.ts";
 import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../../peers.ts";
-import { fullSchema, node, paragraph, text, type, typed } from "../../../../content/test/editor.ts";
+import { fullSchema, node, paragraph, text, type, typed } from "@yarrow/content/test/editor.ts";
 
 const MARKDOWN = { "content-type": "text/markdown" };
 const AS_MARKDOWN = { format: "markdown" } as const;

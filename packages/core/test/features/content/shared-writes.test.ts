@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { runInThisContext } from "node:vm";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { exportStates } from "../../../src/index.ts";
 import { askPeer } from "../../ask.ts";
 import { cut, heal, patch, split } from "../conflicts/outage.ts";

@@ -8,7 +8,7 @@ import {
   SMALL_VALUES_MAX,
 } from "../../../src/features/content/limits.ts";
 import { startPeer } from "../../peers.ts";
-import { put, stateOf, stored } from "../../../../client/test/collection/collections.ts";
+import { put, stateOf, stored } from "@yarrow/client/test/collection/collections.ts";
 
 afterEach(() => vi.restoreAllMocks());
 

@@ -1,6 +1,6 @@
 /** Real Tiptap editors, in an emulated DOM, connected to real peers while a script rewrites their document. */
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { IS_FULL_RUN, LONG } from "../../../../testing/src/rounds.ts";
+import { IS_FULL_RUN, LONG } from "@yarrow/testing/rounds";
 import { askPeer } from "../../ask.ts";
 import { emulateDom } from "../../emulated-dom.ts";
 import { startPeer, temporaryFolder, until } from "../../peers.ts";

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { askPeer } from "../../ask.ts";
 import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../../peers.ts";
-import { comment, node, paragraph, text } from "../../../../content/test/editor.ts";
+import { comment, node, paragraph, text } from "@yarrow/content/test/editor.ts";
 
 const MARKDOWN = { format: "markdown" } as const;
 const RICH = { format: "prosemirror", check: false } as const;

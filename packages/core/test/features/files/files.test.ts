@@ -4,7 +4,7 @@ import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { expect, it, vi } from "vitest";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { PIECE_BYTES } from "../../../src/companions/stored-file.ts";
 import { CopiesMissingError } from "../../../src/documents/document-handle.ts";
 import { Writer } from "../../../src/documents/writer.ts";

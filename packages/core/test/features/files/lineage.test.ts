@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, it } from "vitest";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { eraseArchived } from "../../../src/archive/erase-archived.ts";
 import { restoreArchive } from "../../../src/archive/offline.ts";
 import { exportStates } from "../../../src/backup/export-documents.ts";

@@ -7,7 +7,7 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { Upload } from "tus-js-client";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { FILE_BYTES_MAX, RESUMABLE_IDLE_MS, RESUMABLE_PER_USER_MAX } from "../../../src/features/files/limits.ts";
 import { startPeer, until } from "../../peers.ts";
 import { append, filesWith, synced } from "../versions/helpers.ts";

@@ -1,8 +1,8 @@
 /** Random changes at two real peers, after which every recorded time must read as the peer served it then. */
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG, seeds } from "../../../../testing/src/rounds.ts";
-import { createRandom, editRandomly, visibleContent } from "../../../../replica/test/document/random-edits.ts";
+import { LONG, seeds } from "@yarrow/testing/rounds";
+import { createRandom, editRandomly, visibleContent } from "@yarrow/replica/test/document/random-edits.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../../peers.ts";
 
 const NAMES = ["a", "b", "c"];

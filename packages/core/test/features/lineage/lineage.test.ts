@@ -1,7 +1,7 @@
 /** Renames, deletions and erasures that meet edits, versions and authors from another site. */
 import { describe, expect, it, vi } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { LedgerWriter } from "../../../src/features/authors/ledger-writer.ts";
 import { exportStates } from "../../../src/backup/export-documents.ts";
 import { showArchived } from "../../../src/archive/show-archived.ts";

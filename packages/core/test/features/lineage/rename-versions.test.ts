@@ -1,6 +1,6 @@
 /** Versions and authors across renames. */
 import { expect, it } from "vitest";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { startLine, startPeer } from "../../peers.ts";
 import { append, cut, synced, textOf } from "../versions/helpers.ts";
 

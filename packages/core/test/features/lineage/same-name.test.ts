@@ -1,7 +1,7 @@
 /** Disconnected sites that use one name for different documents, and then rename or erase them. */
 import { describe, expect, it, vi } from "vitest";
 import * as Y from "yjs";
-import { LONG, sweep } from "../../../../testing/src/rounds.ts";
+import { LONG, sweep } from "@yarrow/testing/rounds";
 import { exportStates } from "../../../src/backup/export-documents.ts";
 import { Writer } from "../../../src/documents/writer.ts";
 import { settle, startPeer, temporaryFolder } from "../../peers.ts";

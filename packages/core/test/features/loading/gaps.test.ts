@@ -1,7 +1,7 @@
 /** Stored states that carry edits behind a lost update. */
 import { expect, onTestFinished, test } from "vitest";
 import * as Y from "yjs";
-import { connect } from "../../../../client/src/index.ts";
+import { connect } from "@yarrow/client";
 import { syncedTab } from "../../integration/application.ts";
 import { startPeer, until } from "../../peers.ts";
 

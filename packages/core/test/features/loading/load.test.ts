@@ -1,7 +1,7 @@
 import { HocuspocusProvider } from "@hocuspocus/provider";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { loadByUrl } from "../../../src/features/loading/load-by-url.ts";
 import { LOAD_TIMEOUT_MS } from "../../../src/features/loading/load-limits.ts";
 import { askPeer } from "../../ask.ts";

@@ -4,7 +4,7 @@ import { marks, nodes } from "prosemirror-schema-basic";
 import { expect, onTestFinished, test } from "vitest";
 import { prosemirrorJSONToYDoc } from "y-prosemirror";
 import * as Y from "yjs";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { uploads } from "../../../src/base/memory/upload-budget.ts";
 import { loadByUrl } from "../../../src/features/loading/load-by-url.ts";
 import { startPeer, until } from "../../peers.ts";

@@ -1,8 +1,8 @@
 import { HocuspocusProvider } from "@hocuspocus/provider";
 import { describe, expect, onTestFinished, test } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../testing/src/rounds.ts";
-import { applySharedPatch } from "../../../../content/src/shared-patch.ts";
+import { LONG } from "@yarrow/testing/rounds";
+import { applySharedPatch } from "@yarrow/content/shared-patch";
 import { loadByUrl } from "../../../src/features/loading/load-by-url.ts";
 import { rootsEqual, settle, startLine, startPeer, temporaryFolder, until } from "../../peers.ts";
 import { byToken, caller, openTab, startApplication, statusOf, syncedTab } from "../../integration/application.ts";

@@ -2,7 +2,7 @@
 import { pathToFileURL } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { restoreArchive } from "../../../src/index.ts";
 import { Device } from "../../faults/device.ts";
 import { settle, startPeer, temporaryFolder, until } from "../../peers.ts";

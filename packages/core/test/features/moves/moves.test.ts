@@ -1,7 +1,7 @@
 /** A document moves to another space and back. */
 import { buffer } from "node:stream/consumers";
 import { expect, it } from "vitest";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { exportStates } from "../../../src/backup/export-documents.ts";
 import { PIECE_BYTES } from "../../../src/companions/stored-file.ts";
 import { settle, startPeer, temporaryFolder } from "../../peers.ts";

@@ -3,7 +3,7 @@ import { spawnSync } from "node:child_process";
 import fs from "node:fs";
 import { join } from "node:path";
 import { beforeEach, expect, it, onTestFinished, vi } from "vitest";
-import { LONG, seeds } from "../../../../testing/src/rounds.ts";
+import { LONG, seeds } from "@yarrow/testing/rounds";
 import { sharedBudgetMemory } from "../../../src/features/query/index-budget.ts";
 import { SMALL_DOCUMENT_BYTES_MAX } from "../../../src/features/query/query-limits.ts";
 import { schedulerOf } from "../../delays.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import Database from "better-sqlite3";
 import * as fc from "fast-check";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { ProjectionTable, wipeProjection } from "../../../src/features/query/projection-table.ts";
 import { runSearch } from "../../../src/features/query/run-search.ts";
 import { TEXT_INDEXES } from "../../../src/features/query/text-indexes.ts";

@@ -3,7 +3,7 @@ import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { readCacheUsage } from "../../../src/base/caches/cache-accounts.ts";
 import { createPeer } from "../../../src/peer/create-peer.ts";
 import { CommitMarks } from "../../../src/features/query/commit-marks.ts";

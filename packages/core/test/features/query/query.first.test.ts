@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import Database from "better-sqlite3";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { createPeer } from "../../../src/peer/create-peer.ts";
 import type { Peer, QueryCell } from "../../../src/index.ts";
 import { settle, startPeer, temporaryFolder, until } from "../../peers.ts";

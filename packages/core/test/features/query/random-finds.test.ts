@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { endOfPrefix } from "@yarrow/replica";
 import Database from "better-sqlite3";
 import { expect, it, onTestFinished } from "vitest";
-import { seeds } from "../../../../testing/src/rounds.ts";
+import { seeds } from "@yarrow/testing/rounds";
 import { checkIndexes, checkSort, checkWhere } from "../../../src/features/query/check-where.ts";
 import { statementOf } from "../../../src/features/query/find-statement.ts";
 import { ProjectionTable } from "../../../src/features/query/projection-table.ts";

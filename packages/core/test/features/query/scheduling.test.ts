@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import Database from "better-sqlite3";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { createCounters } from "../../../src/base/monitoring/counters.ts";
 import { performance } from "../../../src/base/time/performance.ts";
 import { Scheduler } from "../../../src/base/time/scheduler.ts";

@@ -1,6 +1,6 @@
 /** Records as the users of an application see them. */
 import { expect, it } from "vitest";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { createApplicationKey } from "../../../src/auth/application-key.ts";
 import { checkBackendTokens } from "../../../src/auth/backend-token.ts";
 import { signToken } from "../../../src/auth/sign-token.ts";

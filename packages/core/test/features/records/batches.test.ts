@@ -1,7 +1,7 @@
 /** New records are created in batches, and nothing shows the difference. */
 import * as fc from "fast-check";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { seeds } from "../../../../testing/src/rounds.ts";
+import { seeds } from "@yarrow/testing/rounds";
 import { BATCH_DOCUMENTS_MAX, CreationBatches } from "../../../src/documents/creation-batches.ts";
 import { settle, startLine, startPeer, temporaryFolder, until } from "../../peers.ts";
 import { hangDisk } from "../../store/hung-disk.ts";

@@ -1,7 +1,7 @@
 /** Counting records. `random-finds.test.ts` compares counts with lists for random conditions and indexes. */
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { PROJECTED_DOCUMENT_BYTES_MAX } from "../../../src/features/query/query-limits.ts";
 import { TURN_NAMES_MAX } from "../../../src/features/records/limits.ts";
 import { startPeer, temporaryFolder } from "../../peers.ts";

@@ -1,6 +1,6 @@
 /** Deleting records in bulk. */
 import { expect, it } from "vitest";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { rootsEqual, startLine, startPeer, until } from "../../peers.ts";
 import { list, namesOf, numbered, outcomesOf, post } from "./requests.ts";
 

@@ -1,7 +1,7 @@
 /** Operators, orders and their cursors. */
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { INDEXED_KEY_BYTES_MAX, PROJECTED_DOCUMENT_BYTES_MAX } from "../../../src/features/query/query-limits.ts";
 import { RECORDS_PAGE_BYTES } from "../../../src/features/records/limits.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../../peers.ts";

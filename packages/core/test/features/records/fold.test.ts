@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { INDEXES_MAX, PROJECTED_DOCUMENT_BYTES_MAX } from "../../../src/features/query/query-limits.ts";
 import { startPeer, temporaryFolder } from "../../peers.ts";
 import { ask } from "../../spaces/hosts.ts";

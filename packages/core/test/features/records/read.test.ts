@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { checkWhere } from "../../../src/features/query/check-where.ts";
 import { ProjectionTable, removeProjection } from "../../../src/features/query/projection-table.ts";
 import { PROJECTED_DOCUMENT_BYTES_MAX } from "../../../src/features/query/query-limits.ts";

@@ -1,7 +1,7 @@
 /** Writing many records at once. */
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { RECORDS_ASKING_MAX, RECORDS_PAGE_MAX, RECORDS_WRITING_MAX } from "../../../src/features/records/limits.ts";
 import { RecordsFailedError } from "../../../src/index.ts";
 import { startLine, startPeer, temporaryFolder, until } from "../../peers.ts";

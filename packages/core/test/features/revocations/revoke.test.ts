@@ -1,7 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { createApplicationKey } from "../../../src/auth/application-key.ts";
 import { RevocationList } from "../../../src/auth/revocation-list.ts";
 import { authorizeByToken } from "../../../src/auth/token-authorize.ts";

@@ -3,7 +3,7 @@ import { setImmediate } from "node:timers/promises";
 import { HocuspocusProvider } from "@hocuspocus/provider";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import * as Y from "yjs";
-import { TRANSPORTS, startClient, useTransport } from "../../../../client/test/clients.ts";
+import { TRANSPORTS, startClient, useTransport } from "@yarrow/client/test/clients.ts";
 import { SESSION_BUFFER_BYTES_MAX } from "../../../src/base/limits.ts";
 import { includes } from "../../../src/http/rights.ts";
 import { ROUTES } from "../../../src/http/route-list.ts";

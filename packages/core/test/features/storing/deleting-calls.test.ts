@@ -1,6 +1,6 @@
 import { cpSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { exportStates } from "../../../src/backup/export-documents.ts";
 import { REMOVALS_RUNNING_MAX } from "../../../src/features/loading/load-limits.ts";
 import { RECORDS_WRITING_MAX } from "../../../src/features/records/limits.ts";

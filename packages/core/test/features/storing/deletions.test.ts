@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { connect, createServer } from "node:net";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { openTab, syncedTab } from "../../integration/application.ts";
 import { settle, startPeer, until } from "../../peers.ts";
 import { Table, plain, problemsOf, textOf, type, versionsOf, withText, yjs } from "./table.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { settle, startPeer, temporaryFolder, until } from "../../peers.ts";
 import { Table, type } from "./table.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { VERSIONS_MAX } from "../../../src/base/limits.ts";
 import { syncedTab } from "../../integration/application.ts";
 import { settle, until } from "../../peers.ts";

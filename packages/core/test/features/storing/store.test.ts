@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { loadByUrl } from "../../../src/features/loading/load-by-url.ts";
 import { storeByUrl } from "../../../src/features/storing/store-by-url.ts";
 import { byToken, caller, startApplication, statusOf } from "../../integration/application.ts";

@@ -1,7 +1,7 @@
 import { DOCUMENT_BYTES_MAX, FENCE_IDS_MAX } from "@yarrow/protocol";
 import { expect, it, vi } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "../../../../testing/src/rounds.ts";
+import { LONG } from "@yarrow/testing/rounds";
 import { Gauge } from "../../../src/features/usage/gauge.ts";
 import { WATCHED_DOCUMENTS_MAX } from "../../../src/features/usage/limit-watch.ts";
 import { askPeer } from "../../ask.ts";

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { SetWriter } from "@yarrow/replica";
 import { expect, it } from "vitest";
-import { LONG, sweep } from "../../../../testing/src/rounds.ts";
+import { LONG, sweep } from "@yarrow/testing/rounds";
 import { ArchiveReader } from "../../../src/archive/archive-reader.ts";
 import { eraseArchived } from "../../../src/archive/erase-archived.ts";
 import { listArchived, restoreArchive } from "../../../src/archive/offline.ts";
