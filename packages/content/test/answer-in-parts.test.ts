@@ -1,4 +1,5 @@
 /** The bindings of real editors, on a document that arrives in several messages. */
+import { congruential } from "@yarrow/testing/random";
 import { WithheldUpdate, decodeStateVector } from "@yarrow/replica";
 import { expect, test } from "vitest";
 import * as Y from "yjs";
@@ -11,8 +12,7 @@ const PART_BYTES = 40;
 
 /** The updates of a page that many authors have edited in turn. */
 function logOf(editor) {
-  let state = 1;
-  const below = (limit) => Math.floor(((state = (Math.imul(state, 1664525) + 1013904223) >>> 0) / 2 ** 32) * limit);
+  const { below } = congruential(1);
   const words = () => String.fromCharCode(0x5000 + below(9_000), 0x5000 + below(9_000));
   const random = { below, words, pick: (list) => list[below(list.length)] };
   const log = [...editApart(editor, 1).base];

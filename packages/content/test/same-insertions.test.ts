@@ -1,4 +1,5 @@
 /** Accepting one change of a draft, and then the whole draft, from the same base. */
+import { lehmer } from "@yarrow/testing/random";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import { FULL, copyOf, read, write, written } from "./editor.ts";
@@ -149,8 +150,7 @@ describe.each(["markdown", "text"])("random drafts in %s", (format) => {
   const WORDS = "the a plan budget ships on Friday with training and travel for all of our team".split(" ");
 
   it("[AGT14] read the same when some changes are accepted first, and then the rest", () => {
-    let state = 1;
-    const below = (bound) => (state = (state * 48_271) % 2_147_483_647) % bound;
+    const { below } = lehmer(1);
     const words = (count) => Array.from({ length: count }, () => WORDS[below(WORDS.length)]).join(" ");
     const changes = [
       (line) => `${line} Also ${words(4)}.`,

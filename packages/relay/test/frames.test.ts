@@ -1,4 +1,5 @@
 /** What a client may say, byte by byte, and how the relay's own frames look. */
+import { lehmer } from "@yarrow/testing/random";
 import { describe, expect, it } from "vitest";
 import { closeReason } from "../src/close-code.ts";
 import { buildBinaryFrame } from "../src/websocket-frame.ts";
@@ -163,8 +164,7 @@ describe("hostile frames", () => {
   });
 
   it("[REL15] random bytes never do more than close their session", () => {
-    let seed = 42;
-    const random = () => (seed = (seed * 48271) % 2147483647);
+    const random = lehmer(42).integer;
     const desk = new Desk();
     desk.join(1_000);
     let closed = 0;

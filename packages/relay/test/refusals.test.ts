@@ -1,4 +1,5 @@
 /** Sessions under a validation rule, over the real replica and with a simulated clock. */
+import { lehmer } from "@yarrow/testing/random";
 import { expect, it, onTestFinished } from "vitest";
 import * as Y from "yjs";
 import { seeds } from "@yarrow/testing/rounds";
@@ -127,8 +128,7 @@ it("[RULE13] the refused sessions of a document take turns, and are asked rarely
 });
 
 it.each(seeds(30))("[RULE10] no reader sees an invalid state, and corrected tabs converge (seed %i)", (seed) => {
-  let state = seed * 7_919 + 1;
-  const below = (count) => (state = (state * 48_271) % 2_147_483_647) % count;
+  const { below } = lehmer(seed * 7_919 + 1);
   const { site, pass, join } = scene();
   const [reader, ...tabs] = [join("read"), join(), join(), join()];
   const seen = new Set();

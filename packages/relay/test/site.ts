@@ -1,4 +1,5 @@
 /** A peer without a shell: the relay over the real replica and a store in memory, joined to others by wires. */
+import { lehmer } from "@yarrow/testing/random";
 import type { PeerId, ProcessId } from "@yarrow/protocol";
 import { Replica, clusterIdOf, doWork } from "@yarrow/replica";
 import { MemoryStore } from "@yarrow/replica/memory";
@@ -20,8 +21,7 @@ export class Site {
 
   constructor(number: number, now: number, rules?: ReplicaOptions["rules"]) {
     const digit = number.toString(16);
-    let seed = number;
-    const random = (): number => (seed = (seed * 48271) % 2147483647) / 2147483647;
+    const random = lehmer(number).fraction;
     this.replica = new Replica({
       store: new MemoryStore({ peerId: digit.padStart(32, "0") as PeerId }),
       random,

@@ -2,6 +2,7 @@
  * Everyday edits through the Yjs bindings of Tiptap, BlockNote and Lexical. Each editor is a function that opens the state
  * of a log in an empty Y.Doc. A word is one ideograph, so that no diff can cut it.
  */
+import { congruential } from "@yarrow/testing/random";
 import { BlockNoteEditor, docToBlocks } from "@blocknote/core";
 import { _blocksToProsemirrorNode } from "@blocknote/core/yjs";
 import { createHeadlessEditor } from "@lexical/headless";
@@ -34,8 +35,8 @@ export function open(editor, log, clientID) {
 
 /** A page, and what two cut-off sites do to it. `kept` are the words that no user has deleted. */
 export function editApart(editor, seed) {
-  let [state, count] = [seed * 7919 + 1, 0];
-  const below = (limit) => Math.floor(((state = (Math.imul(state, 1664525) + 1013904223) >>> 0) / 2 ** 32) * limit);
+  let count = 0;
+  const { below } = congruential(seed * 7919 + 1);
   const random = {
     below,
     pick: (list) => list[below(list.length)],

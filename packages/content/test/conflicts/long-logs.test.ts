@@ -1,4 +1,5 @@
 /** The shortcuts of a replay must not change what it finds. */
+import { lehmer } from "@yarrow/testing/random";
 import { expect, it, vi } from "vitest";
 import * as Y from "yjs";
 import { seeds } from "@yarrow/testing/rounds";
@@ -8,8 +9,7 @@ import { edited, rowOf } from "./sites.ts";
 
 /** Three users edit a board in the layouts of React Flow, y-excalidraw and YKeyValue, and seldom catch up. */
 function randomLog(seed, moreEdits = () => []) {
-  let state = seed + 1;
-  const below = (count) => (state = (state * 48_271) % 2_147_483_647) % count;
+  const { below } = lehmer(seed + 1);
   const valueOf = () =>
     [below(2), [below(2)], null, { id: `s${below(3)}`, x: below(3), label: "é".repeat(30) }][below(4)];
   const edits = [

@@ -1,4 +1,5 @@
 /** The rule that finds hidden content, and how findings are put together. */
+import { congruential } from "@yarrow/testing/random";
 import { inspect } from "node:util";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
@@ -28,8 +29,8 @@ const valuesIn = (json) => new Set(JSON.stringify(json).match(/[\u4e00-\u9fff]/g
 
 /** Three sites edit nested types, and exchange their logs now and then. Every value is a different ideograph. */
 function editRandomly(seed, hasEveryKind = false) {
-  let [state, count] = [seed * 7919 + 1, 0];
-  const below = (limit) => Math.floor(((state = (Math.imul(state, 1664525) + 1013904223) >>> 0) / 2 ** 32) * limit);
+  let count = 0;
+  const { below } = congruential(seed * 7919 + 1);
   const [written, removed] = [new Set(), new Set()];
   const value = () => [...written.add(String.fromCharCode(0x4e00 + count++))].at(-1);
   const content = () => [value, value, () => new Y.Map(), () => new Y.Array(), () => new Y.Text()][below(5)]();

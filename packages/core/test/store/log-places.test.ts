@@ -1,3 +1,4 @@
+import { congruential } from "@yarrow/testing/random";
 import fs from "node:fs";
 import path from "node:path";
 import Database from "better-sqlite3";
@@ -21,15 +22,6 @@ function copyWhileOpen(folder: string): string {
 }
 
 const DOCUMENTS = 20;
-
-/** Numbers from 0 up to, not including, `below`; the same for the same seed. */
-function makeRandom(seed: number): (below: number) => number {
-  let state = seed;
-  return (below) => {
-    state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
-    return Math.floor((state / 2 ** 32) * below);
-  };
-}
 
 /** One transaction of many rows, some deletions, and now and then a change of mind. */
 function play(store: Store, random: (below: number) => number): void {
@@ -83,8 +75,8 @@ test("the log reads the same whether its index entries are in the table or still
     });
   }
   for (let turn = 0; turn < 40; turn++) {
-    play(store, makeRandom(turn));
-    play(model, makeRandom(turn));
+    play(store, congruential(turn).below);
+    play(model, congruential(turn).below);
     expect(readLogs(store)).toEqual(readLogs(model));
     expect({ ...store.counts(), bytes: 0 }).toEqual({ ...model.counts(), bytes: 0 });
     if (turn % 7 === 6) {

@@ -1,3 +1,4 @@
+import { congruential } from "@yarrow/testing/random";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import { rounds, seeds } from "@yarrow/testing/rounds";
@@ -5,17 +6,9 @@ import { compactUpdates } from "../../src/document/updates/compact.ts";
 import { joinTyping } from "../../src/document/updates/join-typing.ts";
 import { scanUpdate } from "../../src/document/encoding/scan-update.ts";
 
-function random(seed: number): () => number {
-  let state = seed;
-  return () => {
-    state = (Math.imul(state, 1664525) + 1013904223) >>> 0;
-    return state / 2 ** 32;
-  };
-}
-
 /** Updates of editors who type into one text, each in bursts, seeing some of what the others typed. */
 function typing(seed: number, clients: number, strokes: number): { base: Uint8Array; updates: Uint8Array[] } {
-  const next = random(seed);
+  const next = congruential(seed).fraction;
   const docs = Array.from({ length: clients }, (_, i) => {
     const doc = new Y.Doc();
     doc.clientID = i === 0 ? 2 ** 40 + seed : 500 - i;

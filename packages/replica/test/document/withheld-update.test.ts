@@ -1,3 +1,4 @@
+import { congruential } from "@yarrow/testing/random";
 import { expect, test } from "vitest";
 import * as Y from "yjs";
 import { rounds } from "@yarrow/testing/rounds";
@@ -24,9 +25,7 @@ function partsOf(withheld: WithheldUpdate, bytes: number, countMax = Infinity): 
 
 /** The states of a document after each of its edits, which several authors make in turn. */
 function history(seed: number): { states: Uint8Array[]; below: (limit: number) => number } {
-  let state = seed;
-  const below = (limit: number) =>
-    Math.floor(((state = (Math.imul(state, 1664525) + 1013904223) >>> 0) / 2 ** 32) * limit);
+  const { below } = congruential(seed);
   const doc = new Y.Doc();
   const [text, list, map] = [doc.getText("text"), doc.getArray("list"), doc.getMap("map")];
   const words = () => Array.from({ length: 1 + below(60) }, () => ["a", "é", "漢", "😀"][below(4)]).join("");

@@ -1,4 +1,5 @@
 /** When an ephemeral peer is ready: on a folder that has been kept, and among peers that are all new. */
+import { lehmer } from "@yarrow/testing/random";
 import { describe, expect, it } from "vitest";
 import { MemoryStore } from "../../src/memory/memory-store.ts";
 import { Cluster, Editor, peerIdOf, textOf } from "./cluster.ts";
@@ -30,11 +31,8 @@ class Fleet extends Cluster {
 
   /** Makes a name lead to a random peer of a list. The list may change later. */
   list(listed, name = NAME) {
-    let seed = 7;
-    this.names.set(name, () => {
-      seed = (seed * 48_271) % 2_147_483_647;
-      return listed[seed % listed.length];
-    });
+    const { below } = lehmer(7);
+    this.names.set(name, () => listed[below(listed.length)]);
   }
 
   /** Runs until the peer is ready, and returns the document that it has at that moment. */

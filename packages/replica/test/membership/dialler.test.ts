@@ -1,3 +1,4 @@
+import { lehmer } from "@yarrow/testing/random";
 import type { PeerId, Role } from "@yarrow/protocol";
 import { describe, expect, it } from "vitest";
 import { createConfig } from "../../src/config.ts";
@@ -15,8 +16,7 @@ function idOf(number: number): PeerId {
 
 /** A peer that knows `known` others and one configured address, and has so many links. */
 function scene({ links = 0, known = 36, role = "writer" }: { links?: number; known?: number; role?: Role } = {}) {
-  let seed = 5;
-  const random = (): number => (seed = (seed * 16807) % 2147483647) / 2147483647;
+  const random = lehmer(5, 16_807).fraction;
   const directory = new Directory(config, random);
   directory.add(CONFIGURED, { configured: true, now: 0 });
   const never = (): boolean => false;

@@ -1,3 +1,4 @@
+import { lehmer } from "@yarrow/testing/random";
 import type { PeerId, ProcessId } from "@yarrow/protocol";
 import { describe, expect, it } from "vitest";
 import { createConfig } from "../../src/config.ts";
@@ -51,8 +52,7 @@ describe("when an address is dialled", () => {
   });
 
   it("a hundred peers that lost the same peer do not redial at the same time", () => {
-    let seed = 7;
-    const random = (): number => (seed = (seed * 16807) % 2147483647) / 2147483647;
+    const random = lehmer(7, 16_807).fraction;
     const dues = Array.from({ length: 100 }, () => {
       const one = new Directory(config, random);
       one.add(A, { configured: true, now: 0 });

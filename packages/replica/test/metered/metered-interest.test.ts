@@ -1,3 +1,4 @@
+import { lehmer } from "@yarrow/testing/random";
 import { describe, expect, it } from "vitest";
 import { seeds } from "@yarrow/testing/rounds";
 import { documentKey } from "../../src/document/names/keys.ts";
@@ -138,8 +139,7 @@ describe("awareness across metered links", () => {
   });
 
   it.each(seeds(30))("[METER5] finds new routes in a random graph that loses links (seed %i)", (seed) => {
-    let state = seed + 1;
-    const below = (count: number): number => (state = (state * 48_271) % 2_147_483_647) % count;
+    const { below } = lehmer(seed + 1);
     const names = [..."abcdef"];
     const join = (a: string, b: string): string => (below(2) === 0 ? [a, b] : [b, a]).join("$-"[below(2)]);
     const [tree, spare]: [string[], string[]] = [[], []];
