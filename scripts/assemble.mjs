@@ -28,8 +28,6 @@ const folders = {
 };
 /** The command and its pages. They bundle their libraries. */
 const programs = ["apps/peer", "apps/console", "apps/playground"];
-/** Code that only tests, simulations and benchmarks import. It is built but not published. */
-const leftOut = ["replica/memory", "core/client"];
 const CLIENT_IN_LIB = "lib/core/dist/client";
 const isClientOnly = process.argv.includes("--client");
 
@@ -97,17 +95,10 @@ async function assembleClient() {
 
 async function assemble() {
   await rm(join(root, "lib"), { recursive: true, force: true });
-  for (const [name, folder] of Object.entries(folders)) {
-    if (name === "client") continue;
-    // List the sources, because dist may still contain output of deleted source files.
-    for (const source of listFiles(join(root, folder, "src"))) {
-      if (!source.endsWith(".ts") || leftOut.includes(posix.join(name, posix.dirname(source)))) continue;
-      copyModule(folder, name, posix.join("dist", source.replace(/\.ts$/, ".d.ts")));
-    }
-  }
-  const filter = (path) => basename(path) !== "require";
+  const filter = (path) => basename(path) !== "require" && !path.endsWith(".d.ts");
   await cp(join(root, folders.client, "dist"), join(root, CLIENT_IN_LIB), { recursive: true, filter });
   await cp(join(root, folders.core, "require"), join(root, "lib/core/require"), { recursive: true });
+  copyDeclarations();
   bundle(folders.core, ["esm", "cjs", "threads"]);
   declareCommonJs(".");
   for (const built of ["peer/bin", "peer/dist", "console/dist", "playground/dist"])
@@ -159,10 +150,25 @@ function declareCommonJs(folder) {
     writeFileSync(join(root, folder, path), `${ignore}\nexport * from "./${posix.basename(path, ".d.cts")}.js";\n`);
 }
 
-/** Copies a built module, making imports of our other packages relative and removing the source map reference. */
-function copyModule(folder, name, path) {
-  const target = posix.join("lib", name, path);
-  const text = readFileSync(join(root, folder, path), "utf8")
+/** Copies the declarations that the entry points reach. */
+function copyDeclarations() {
+  const targets = new Set(
+    Object.values(readManifest(".").exports).flatMap(({ types }) => (types ? posix.join(types) : [])),
+  );
+  // The set grows while it is walked.
+  for (const target of targets) {
+    const text = readDeclaration(target);
+    mkdirSync(dirname(join(root, target)), { recursive: true });
+    writeFileSync(join(root, target), text);
+    for (const [, path] of text.matchAll(/\b(?:from|import) ?\(?"(\.[^"]*)\.[jt]s"/g))
+      targets.add(posix.join(posix.dirname(target), `${path}.d.ts`));
+  }
+}
+
+/** The built text for a path in lib/, with relative imports of our other packages and without its source map. */
+function readDeclaration(target) {
+  const [, name, ...path] = target.replace(CLIENT_IN_LIB, "lib/client/dist").split("/");
+  return readFileSync(join(root, folders[name], ...path), "utf8")
     .replace(/(?<=\b(?:from|import) ?\(?)"@yarrow\/(\w+)(\/[\w-]+)?"/g, (_, other, part = "") => {
       const entry = readManifest(folders[other]).exports[`.${part}`].default;
       const published = posix.join("lib", other, entry).replace("lib/client/dist", CLIENT_IN_LIB);
@@ -170,8 +176,6 @@ function copyModule(folder, name, path) {
       return JSON.stringify(found.startsWith(".") ? found : `./${found}`);
     })
     .replace(/^\/\/# sourceMappingURL=.*\n?/m, "");
-  mkdirSync(dirname(join(root, target)), { recursive: true });
-  writeFileSync(join(root, target), text);
 }
 
 function readManifest(folder) {
