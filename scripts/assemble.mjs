@@ -15,6 +15,7 @@ import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 
 import { cp, rm } from "node:fs/promises";
 import { basename, delimiter, dirname, isAbsolute, join, posix, relative, sep } from "node:path";
 import { fileURLToPath } from "node:url";
+import { copyToEarlierPaths } from "./earlier-paths.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 /** The importable packages, by their name after `@yarrow/`. */
@@ -106,6 +107,7 @@ async function assemble() {
   for (const file of ["alerts.yaml", "dashboard.json"])
     await cp(join(root, "apps/peer/deploy/chart/files", file), join(root, "lib/monitoring", file));
   mergeBillsOfMaterials(join(root, "lib"));
+  copyToEarlierPaths();
 }
 
 /** Writes one CycloneDX file with the libraries of all bundles. */
