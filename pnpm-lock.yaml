@@ -952,9 +952,6 @@ importers:
       knip:
         specifier: 6.44.2
         version: 6.44.2
-      node:
-        specifier: 24.21.0
-        version: 24.21.0
       oxc-parser:
         specifier: 0.156.0
         version: 0.156.0
@@ -979,6 +976,12 @@ importers:
       yaml:
         specifier: 'catalog:'
         version: 2.9.1
+
+  scripts/node:
+    devDependencies:
+      node:
+        specifier: 24.21.0
+        version: 24.21.0
 
 packages:
 

@@ -7,6 +7,7 @@ packages:
   - apps/examples/notes
   - "!apps/site"
   - scripts
+  - scripts/node
 # Core imports the client's wire formats, and the client's tests start real peers.
 ignoreWorkspaceCycles: true
 allowBuilds:

@@ -9,15 +9,13 @@
  * This script starts in a fresh clone on the user's Node version, so it uses no dependencies and no recent syntax. With
  * YARROW_BUILT=1 it reuses the last build.
  */
-import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
 // On Windows, `cpSync` and `rmSync` of many Node.js versions crash or do nothing if a path has an accent.
 import { cp, rm } from "node:fs/promises";
-import { basename, delimiter, dirname, isAbsolute, join, posix, relative, sep } from "node:path";
-import { fileURLToPath } from "node:url";
+import { basename, dirname, isAbsolute, join, posix, relative, sep } from "node:path";
+import { fail, installOnly, programs, readManifest, root, run } from "./checkout.mjs";
 import { copyToEarlierPaths } from "./earlier-paths.mjs";
 
-const root = fileURLToPath(new URL("..", import.meta.url));
 /** The importable packages, by their name after `@yarrow/`. */
 const folders = {
   protocol: "packages/protocol",
@@ -27,8 +25,6 @@ const folders = {
   client: "packages/client",
   core: "packages/core",
 };
-/** The command and its pages. They bundle their libraries. */
-const programs = ["apps/peer", "apps/console", "apps/playground"];
 const CLIENT_IN_LIB = "lib/core/dist/client";
 const isClientOnly = process.argv.includes("--client");
 
@@ -54,13 +50,11 @@ function isDependency() {
   return path.startsWith("..") || isAbsolute(path);
 }
 
-/** Installs only the dependencies of the build, at the versions in the lockfile. */
+/** Installs only the dependencies of the build. */
 async function installWorkspace() {
-  const { packageManager } = readManifest(".");
   // npm installed only the root package's dependencies here, and pnpm would prompt before removing them.
   await rm(join(root, "node_modules"), { recursive: true, force: true });
-  const wanted = programs.map((program) => `--filter={./${program}}...`);
-  run("npx", ["--yes", packageManager, "install", "--frozen-lockfile", "--prod=false", ...wanted]);
+  installOnly(programs);
 }
 
 function build() {
@@ -178,27 +172,4 @@ function readDeclaration(target) {
       return JSON.stringify(found.startsWith(".") ? found : `./${found}`);
     })
     .replace(/^\/\/# sourceMappingURL=.*\n?/m, "");
-}
-
-function readManifest(folder) {
-  return JSON.parse(readFileSync(join(root, folder, "package.json"), "utf8"));
-}
-
-/** Sends the command's output to stderr, because `npm pack` prints the tarball's name on stdout. */
-function run(command, args) {
-  // Windows usually spells it Path, and a second variable would hide the first.
-  const name = Object.keys(process.env).find((key) => key.toUpperCase() === "PATH") ?? "PATH";
-  const env = { ...process.env, [name]: [join(root, "node_modules/.bin"), process.env[name]].join(delimiter) };
-  const options = { cwd: root, env, stdio: ["ignore", 2, 2] };
-  // On Windows these commands are .cmd files, which only a shell starts. No argument has a space or a quote.
-  const { status, error } =
-    process.platform === "win32"
-      ? spawnSync([command, ...args].join(" "), { ...options, shell: true })
-      : spawnSync(command, args, options);
-  if (status !== 0) fail(`${[command, ...args].join(" ")}: ${error?.message ?? `exit ${status}`}`);
-}
-
-function fail(reason) {
-  console.error(`yarrow: installation failed: ${reason}`);
-  process.exit(1);
 }
