@@ -124,7 +124,7 @@ async function main(args) {
   mkdirSync(packedFolder, { recursive: true });
   const startedAt = performance.now();
   const done = [await run(install)];
-  // Nothing can run without the install. After it, every step runs, so that one run reports all failures.
+  // Nothing can run without the install. After the build, every step runs, so that one run reports all failures.
   if (done[0].ok) {
     const changed = args.find((arg) => arg.startsWith("--changed"));
     if (changed !== undefined) done.push(await run(selection(changed.slice("--changed=".length) || "main")));
@@ -144,7 +144,9 @@ function selection(commit) {
   const judge = (verdict, output) => {
     if (!verdict.ok) return verdict;
     selectedFiles = output.split("\n").filter((line) => line.endsWith(".test.ts"));
-    return { ok: true, note: `${selectedFiles.length} test files of all tiers are affected since ${commit}` };
+    const reasons = output.split("\n").filter((line) => line.startsWith("because "));
+    const note = [`${selectedFiles.length} test files of all tiers are affected since ${commit}`, ...reasons];
+    return { ok: true, note: note.join(", ") };
   };
   return { name: "selection", command: "node", args: ["scripts/changed.ts", commit], judge };
 }
@@ -153,7 +155,9 @@ async function runPlan(plan) {
   const isFull = plan !== quick;
   const checked = runInOrder(plan.checks ? checksOfSources : []);
   const built = await run(build);
-  if (built.ok) env.TEST_THREADS_URL = new URL("../apps/peer/dist/", import.meta.url).href;
+  // The remaining steps use the build, and would bury its error under their own.
+  if (!built.ok) return [built, ...(await checked)];
+  env.TEST_THREADS_URL = new URL("../apps/peer/dist/", import.meta.url).href;
   if (isFull) env.TEST_ALL = "1";
   // The site comes after the checks, which would read its temporary files.
   const checkedAfterBuild = runInOrder([...(plan.checks ? checksAfterBuild : []), ...(plan.site ? [site] : [])]);

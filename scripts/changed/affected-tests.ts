@@ -29,7 +29,7 @@ const LOADED_FOLDERS: Readonly<Record<string, readonly string[]>> = {
 export function affectedTests(workspace: Workspace, changed: readonly string[]): string[] {
   const tests = [...workspace.modules.keys()].filter((path) => TEST.test(path));
   const code = changed.filter((path) => !PAGE.test(path));
-  if (code.some((path) => USED_BY_ALL.test(path))) return tests;
+  if (usedByAllTests(changed).length > 0) return tests;
 
   const imports = importsOf(workspace);
   const users = withUsers([...imports, ...loadsOf([...workspace.modules.keys(), ...code])], code);
@@ -40,6 +40,11 @@ export function affectedTests(workspace: Workspace, changed: readonly string[]):
   return tests.filter(
     (test) => users.has(test) || (opaque.has(test) && (hasSharedCode || (hasPages && pageReaders.has(test)))),
   );
+}
+
+/** The changed files that select every test. */
+export function usedByAllTests(changed: readonly string[]): string[] {
+  return changed.filter((path) => !PAGE.test(path) && USED_BY_ALL.test(path));
 }
 
 function modulesMatching({ modules }: Workspace, pattern: RegExp): string[] {

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
-import { affectedTests } from "../changed/affected-tests.ts";
+import { affectedTests, usedByAllTests } from "../changed/affected-tests.ts";
 import { changedFiles } from "../changed/changed-files.ts";
 import { readWorkspace } from "../tidy/workspace.ts";
 import { LONG } from "@yarrow/testing/rounds";
@@ -47,6 +47,10 @@ test("a change of a helper selects the tests of other packages that import it", 
   const tree = { ...TREE, "packages/core/test/user.test.ts": 'import "@yarrow/protocol/test/samples.ts";' };
   const selected = affectedTests(readWorkspace(write(tree)), ["packages/protocol/test/samples.ts"]);
   expect(selected).toContain("packages/core/test/user.test.ts");
+});
+
+test("the selection names the files for which it takes every test", () => {
+  expect(usedByAllTests(["README.md", "pnpm-lock.yaml", "packages/core/src/job.ts"])).toEqual(["pnpm-lock.yaml"]);
 });
 
 test("the selection knows each module of the library that locates files by itself", LONG, () => {
