@@ -288,7 +288,7 @@ export class PeerServices {
       stopTransfer: () => this.transfers.stop("it is erasing a document"),
       hasLostName: (name) => this.repairs.hasLostName(name),
       onBehind: (name) => this.consumers.repeat(name),
-      joinGroup: (handler) => this.consumers.consumeForStore(handler),
+      joinGroup: (handler, hasOwnWork) => this.consumers.consumeForStore(handler, hasOwnWork),
       onKept: (version) => this.listeners.emit("kept", version),
       onConflict: (conflict) => this.listeners.emit("conflict", conflict),
       isFollower: () => this.role === "follower",

@@ -87,8 +87,8 @@ export class Consumers {
   }
 
   /** Joins the group of the `store` hook. */
-  consumeForStore(handler: ConsumeHandler): Promise<Consumer> {
-    return this.#add({ ...STORE_SETTINGS, group: STORE_GROUP, handler, scope: shortHash(STORE_GROUP, "") });
+  consumeForStore(handler: ConsumeHandler, hasOwnWork: (name: string) => boolean): Promise<Consumer> {
+    return this.#add({ ...STORE_SETTINGS, group: STORE_GROUP, handler, hasOwnWork, scope: shortHash(STORE_GROUP, "") });
   }
 
   /** Call this after every batch of the engine. */

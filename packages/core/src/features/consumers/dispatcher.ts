@@ -80,6 +80,8 @@ export interface DispatcherOptions extends ConsumeSettings, Pick<BacklogOptions,
   readonly scope: string;
   readonly file: string;
   readonly handler: ConsumeHandler;
+  /** Whether the handler has work for this document that no other member knows of, so that no receipt replaces it. */
+  readonly hasOwnWork?: (name: string) => boolean;
   readonly onProblemChanged: () => void;
 }
 
@@ -371,13 +373,17 @@ export class Dispatcher {
   }
 
   #isDue(queued: Queued, now: number): boolean {
-    const { key, firstAt, lastAt, retryAt, tried } = queued;
+    const { firstAt, lastAt, retryAt, tried } = queued;
     const { debounceMs, maxWaitMs } = this.#options;
     const dueAt = Math.max(
       retryAt,
       this.#flushes.awaits(queued) ? 0 : Math.min(lastAt + debounceMs, firstAt + maxWaitMs),
     );
-    return now >= dueAt || this.#backlog.receipts.isLatest(key, tried?.id);
+    return now >= dueAt || this.#isDelivered(queued, tried?.id);
+  }
+
+  #isDelivered({ key, name }: Queued, id: string | undefined): boolean {
+    return this.#backlog.receipts.isLatest(key, id) && this.#options.hasOwnWork?.(name) !== true;
   }
 
   #continueTakeOver(takeOver: TakeOver, now: number): void {
@@ -406,14 +412,13 @@ export class Dispatcher {
   }
 
   #ask(due: readonly Queued[], now: number): void {
-    const { receipts } = this.#backlog;
     const candidates: Candidate[] = [];
     for (const queued of due) {
       const row = this.#host.store.readDocument(queued.name);
       const id = row && eventIdOf(row);
-      if (row === undefined || id === undefined || lacksFirstEdit(row) || receipts.isLatest(queued.key, id))
+      if (row === undefined || id === undefined || lacksFirstEdit(row) || this.#isDelivered(queued, id))
         this.#backlog.settle(queued, row && stateOf(row), now);
-      else if (receipts.isLatest(queued.key, queued.tried?.id)) this.#backlog.settle(queued, queued.tried, now);
+      else if (this.#isDelivered(queued, queued.tried?.id)) this.#backlog.settle(queued, queued.tried, now);
       else candidates.push({ queued, row, id });
     }
     if (candidates.length === 0) return due.length > 0 ? this.#schedule(0) : undefined;
@@ -434,7 +439,7 @@ export class Dispatcher {
     if (isLoaded) queued.loadedId = id;
     if (beganMs !== undefined) receipts.add(id, beganMs);
     const isOld = verdict === "old" && queued.repeat === undefined && this.#backlog.isInherited(row);
-    if (receipts.isLatest(queued.key, id) || isOld) {
+    if (this.#isDelivered(queued, id) || isOld) {
       this.#backlog.settle(queued, queued.tried, now);
     } else if (verdict === "reserved" || this.#takeOver !== undefined) {
       queued.retryAt = now + retryDelayMs(1);
@@ -467,8 +472,7 @@ export class Dispatcher {
       const row = this.#host.store.readDocument(queued.name);
       if (row === undefined || lacksFirstEdit(row)) return;
       const id = eventIdOf(row);
-      const { receipts } = this.#backlog;
-      if (!receipts.isLatest(row.key, id)) {
+      if (!this.#isDelivered(queued, id)) {
         const beganMs = Date.now();
         const sentId = this.#sentId(queued, row, id);
         this.#announce(beganMs);

@@ -30,7 +30,7 @@ export interface PeerRowsParts
   readonly replica: Pick<Replica, "notYet" | "status">;
   readonly clock: () => number;
   readonly isFollower: () => boolean;
-  readonly joinGroup: (handler: ConsumeHandler) => Promise<Consumer>;
+  readonly joinGroup: (handler: ConsumeHandler, hasOwnWork: (name: string) => boolean) => Promise<Consumer>;
 }
 
 export class PeerRows {
@@ -75,7 +75,8 @@ export class PeerRows {
   followRole(): Promise<void> {
     const { hook, isFollower, joinGroup } = this.#parts;
     return this.#roleChanges.hold("", undefined, async () => {
-      if (hook.store !== undefined && !isFollower()) this.#consumer ??= await joinGroup(this.#handle);
+      if (hook.store !== undefined && !isFollower())
+        this.#consumer ??= await joinGroup(this.#handle, (name) => this.#keeper.mayHaveStoredLate(name));
       else {
         await this.#consumer?.stop();
         this.#consumer = undefined;

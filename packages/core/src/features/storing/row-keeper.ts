@@ -61,6 +61,13 @@ export class RowKeeper implements Storing {
     });
   }
 
+  /** Whether the row may have content that this process stored after a deletion. No other peer would remove that. */
+  mayHaveStoredLate(name: string): boolean {
+    const parts = this.#parts;
+    const document = { name, incarnation: parts.incarnationOf(name) };
+    return parts.store.syncs.peek(() => isLateStore(parts, document));
+  }
+
   /** Stores outside the group's deliveries. */
   async flush(name: string, signal: AbortSignal): Promise<void> {
     const { memory, onBehind } = this.#parts;

@@ -153,6 +153,24 @@ describe("[ROW6] erased content", () => {
     await settle(peer, other);
     expect(table.text()).toBeUndefined();
   });
+
+  test("[ROW14] is removed from a blank row, although another peer has handled the erasure since", async () => {
+    const { table, peer } = await start();
+    const other = await table.startPeer({ peers: [peer.url] });
+    await settle(peer, other);
+    await other.pauseLinks(true);
+    await peer.erase("page");
+    table.set("page", { format: "empty" });
+    await type(other, " plan");
+    await other.flush("page");
+    await settle(other);
+    expect(table.text()).toBe("Secret plan");
+    await other.pauseLinks(false);
+    await until(() => other.status().root === peer.status().root);
+    await peer.flush("page");
+    await settle(peer, other);
+    expect(table.text()).toBeUndefined();
+  });
 });
 
 describe("[ROW6] a rename", () => {
