@@ -33,7 +33,8 @@ interface Sighting {
   readonly evidence: RowEvidence;
 }
 
-const UNSETTLED = "a deletion has not settled its row yet; call flush before you insert that name again";
+const UNSETTLED =
+  "a deletion has not settled its row yet; delete the row unless store does, and call flush before you insert that name again";
 const LOCAL = { by: "peer", copies: 0 } as const;
 
 export class DeletingCalls {

@@ -115,7 +115,7 @@ async function removeOnce(
     return left;
   } finally {
     if (left === undefined && deletion.isInCall?.() !== true) {
-      const message = "a row was removed late, after the call that deleted its document";
+      const message = "a row was removed late, by store or by your backend, after the call that deleted its document";
       log({ level: "warn", message, fields: { name, revision: row.revision } });
     }
   }
