@@ -45,11 +45,13 @@ export function formatStatus(status: StatusReport): string {
 }
 
 /** The totals and problems of all spaces. */
-function formatProcess({ name, state, url, documents, sessions, store, problems }: StatusReport): string {
+function formatProcess(status: StatusReport): string {
+  const { name, state, url, documents, sessions, store, problems } = status;
   const facts = formatFacts([
     ["peer", stateInColour(state)],
     ...formatName(name),
     ["address", url ?? "not listening"],
+    ...formatDemotion(status),
     ["documents", formatDocuments(documents)],
     ["sessions", String(sessions)],
     ["store", `${formatBytes(store.bytes)}, durability ${store.synchronous}`],

@@ -7,6 +7,7 @@ import { listSome } from "./link-advice.ts";
 const REMEDY = "run yarrow verify, and check the version, the disk and the log of both peers";
 const STALL_REMEDY = "check how long connections last on that line, and upgrade both peers";
 const ROLE_REMEDY = "list it as a writer in every trust list, or run yarrow promote with the owner's key, or demote it";
+const ONE_SPACE = "with --space if only one space is affected";
 const AHEAD_REMEDY = "to recover them, run yarrow promote, yarrow wait --equal and yarrow demote on that follower";
 
 export class StuckLinks {
@@ -42,8 +43,9 @@ export class StuckLinks {
     const { stalled, refusals } = this.#health;
     const { refusedBy, ahead } = this.#roleFaults;
     if (refusedBy.length > 0)
-      yield `peer ${this.#list(refusedBy)} refuses this writer, which it admits only as a follower; ${ROLE_REMEDY}`;
-    if (ahead.length > 0) yield `follower ${this.#list(ahead)} has changes that this writer lacks; ${AHEAD_REMEDY}`;
+      yield `peer ${this.#list(refusedBy)} refuses this writer, which it admits only as a follower; ${ROLE_REMEDY} (${ONE_SPACE})`;
+    if (ahead.length > 0)
+      yield `follower ${this.#list(ahead)} has changes that this writer lacks; ${AHEAD_REMEDY} (${ONE_SPACE})`;
     if (this.#stuck.size > 0)
       yield `some documents keep differing from those of peer ${listSome([...this.#stuck.values()])}; ${REMEDY}`;
     if (stalled.length > 0) {
