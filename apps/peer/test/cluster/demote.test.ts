@@ -40,6 +40,7 @@ test("[ROL23] after its timeout, every space is a follower and the slow one goes
     demotion: { state: "sending" },
     spaces: [{ role: "follower" }, { role: "follower" }],
   });
+  expect((await say(["status", "--data", data])).stdout).toMatch(/demotion +sending/);
   await limit("off");
   await until(() => old.status().demotion.state === "confirmed");
   const again = await say(["demote", "--require-confirmed", "--data", data]);
