@@ -37,7 +37,7 @@ export function examplesOfManual(root: string, except: readonly string[] = []): 
       .filter((page) => !except.includes(page))
       .flatMap((page) => findExamples(page, readFileSync(join(root, page), "utf8")));
   return [
-    ...examplesOf("*.md", "docs/*.md", "docs/{guides,reference}/*.md", "{apps,packages}/*/README.md"),
+    ...examplesOf("*.md", "docs/*.md", "docs/{guides,reference}/*.md", "{apps,apps/examples,packages}/*/README.md"),
     // The TypeScript blocks of these pages are signatures.
     ...examplesOf("docs/reference/api/*.md").filter(({ language }) => language === "js"),
   ];

@@ -8,7 +8,7 @@ import { checkPage, COMMANDS } from "./manual.ts";
 import { say } from "@yarrow/peer/test/helpers/say.ts";
 
 const root = join(import.meta.dirname, "../../..");
-const pages = globSync(["*.md", "docs/**/*.md", "{apps,packages}/*/README.md"], { cwd: root });
+const pages = globSync(["*.md", "docs/**/*.md", "{apps,apps/examples,packages}/*/README.md"], { cwd: root });
 const folder = mkdtempSync(join(tmpdir(), "yarrow-manual-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
