@@ -178,7 +178,7 @@ test("a damaged lock file is emptied in place, but not while another process hol
   const store = open(folder);
   expect(fs.statSync(file)).toMatchObject({ ino, size: 0 });
   const second = `fs.writeFileSync(process.argv[1], "noise".repeat(1000));
-    try { require("./src/store/lock.ts").lockFolders([path.dirname(process.argv[1])]) } catch ({ code }) { console.log(code) }`;
+    try { require("./src/store/startup/lock.ts").lockFolders([path.dirname(process.argv[1])]) } catch ({ code }) { console.log(code) }`;
   expect(runOutside(second, file)).toBe("YARROW_STORE_LOCKED");
   expect(fs.statSync(file)).toMatchObject({ ino, size: 5_000 });
   store.close();
