@@ -12,7 +12,7 @@ const released = (version) =>
     ),
   );
 const CURRENT = ["index", "collection", "files", "outbox"].map(
-  (entry) => `export * from "../../../../client/src/${entry}.ts";`,
+  (entry) => `export * from "@yarrow/client/src/${entry}.ts";`,
 );
 
 export async function serveSite() {
