@@ -62,7 +62,7 @@ export async function buildDebianPackage(options: DebianPackageOptions): Promise
 
 /** The workspace's copy of Node is for this machine only and lacks its licence, so this unpacks the whole package. */
 async function fetchNode(cpu: string, scratch: string): Promise<string> {
-  const { version } = readManifest(join(ROOT, "scripts/node_modules/node"));
+  const { version } = readManifest(join(ROOT, "scripts/node/node_modules/node"));
   const pack = ["npm", "pack", "--loglevel=error", "--prefer-offline", `node-linux-${cpu}@${version}`];
   const archive = await run(pack, { cwd: scratch });
   await run(["tar", "--extract", "--file", archive, "package/bin/node", "package/LICENSE"], { cwd: scratch });
