@@ -33,7 +33,12 @@ const pids = (name = "[AB]") =>
 const count = (text: string, part: string) => text.split(part).length - 1;
 
 const yarrow = (peer: string, ...words: string[]) =>
-  promisify(execFile)(process.execPath, [join(APP, "../peer/bin/yarrow.js"), ...words, "--data", join(data, peer)]);
+  promisify(execFile)(process.execPath, [
+    join(APP, "node_modules/@yarrow/peer/bin/yarrow.js"),
+    ...words,
+    "--data",
+    join(data, peer),
+  ]);
 
 async function signIn({ page }: Visitor, name: string, password = "yarrow") {
   await page.getByLabel("Name").fill(name);
