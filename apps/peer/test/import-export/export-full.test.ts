@@ -15,6 +15,8 @@ const linesOf = (file) =>
     .split("\n")
     .map((line) => JSON.parse(line));
 const importInto = (data, file, ...words) => say(["import", place(file), "--data", place(data), ...words]);
+/** A command that takes over a second reports its progress. */
+const onlyProgress = expect.stringMatching(/^(merging documents: \d+ %\n)*$/);
 const textOf = async (peer, name) => (await peer.show(name))?.roots["body"]?.value;
 
 async function write(peer, name, text) {
@@ -69,7 +71,7 @@ test("[MOV1, MOV3] a full export is imported, also under other names, and a repe
   );
   await using target = await createPeer({ data: place("target") });
   for (const into of ["", "x/"]) {
-    expect(await importInto("target", "full.jsonl", "--into", into)).toMatchObject({ code: 0, stderr: "" });
+    expect(await importInto("target", "full.jsonl", "--into", into)).toMatchObject({ code: 0, stderr: onlyProgress });
     expect(await target.show(`${into}s/again`)).toMatchObject({ incarnation: 3, roots: { body: { value: "second" } } });
     expect(await target.show(`${into}s/gone`)).toMatchObject({ state: "deleted" });
     expect(await target.versions(`${into}s/gone`)).toMatchObject([{ label: "of s/gone" }]);
