@@ -3,7 +3,7 @@ import { hocuspocusCluster } from "../workloads/compare/clusters.ts";
 import { dayLabel } from "../workloads/compare/day-rows.ts";
 import type { Table } from "../output/results.ts";
 import { formatFigure, formatMarkdown } from "../output/table.ts";
-import { diskUse, idleFollowers, memoryUse, millionUsers, planningValues } from "./capacity.ts";
+import { diskUse, featureCosts, idleFollowers, memoryUse, millionUsers, planningValues } from "./capacity.ts";
 import { IMAGES } from "./chart.ts";
 import type { Figures, Run } from "./figures.ts";
 import { wrap } from "./markdown.ts";
@@ -24,6 +24,7 @@ const CAPACITY = "docs/guides/capacity-planning.md";
 export const BLOCKS: readonly Block[] = [
   { path: "README.md", name: "performance", write: headline },
   { path: CAPACITY, name: "planning values", write: planningValues },
+  { path: CAPACITY, name: "features", write: featureCosts },
   { path: CAPACITY, name: "memory", write: memoryUse },
   { path: CAPACITY, name: "idle followers", write: idleFollowers },
   { path: CAPACITY, name: "disk", write: diskUse },
@@ -58,7 +59,8 @@ function headline({ "day-cluster": day }: Run): string[] {
     wrap(`This benchmark compares three linked peers with three Hocuspocus nodes. Each document has a tab on every server,
       and a tenth of the tabs type. The delay runs from a keystroke to a tab on another server, and only Yarrow flushes the
       edit to disk on the way. All servers and tabs share ${formatFigure(day.result?.machine.cores)} cores. Each figure is the median of
-      ${day.option("runs")} runs, without the [warm-up](docs/BENCHMARKS.md#typing-on-three-servers).`),
+      ${day.option("runs")} runs, without the [warm-up](docs/BENCHMARKS.md#typing-on-three-servers). TLS, tokens, search,
+      \`store\` and the archive are off; see [what features cost](docs/guides/capacity-planning.md#with-features).`),
     formatMarkdown(["tabs", "servers", "median delay, ms", "99th percentile, ms", "cores used", "memory, MB"], rows),
     `![The same figures as bar charts](${HEADLINE_CHART})`,
   ];

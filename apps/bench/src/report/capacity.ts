@@ -1,6 +1,7 @@
 /** Derives the figures of the capacity planning guide from the results. */
 import { KEY_INTERVAL_MS, TABS_PER_TYPIST } from "../workloads/compare/arrivals.ts";
 import { dayLabel } from "../workloads/compare/day-rows.ts";
+import { FEATURE_FIGURES, SETUPS } from "../workloads/features/features.ts";
 import { SERVICE_FIGURES, serviceColumn } from "../workloads/spaces/service.ts";
 import { formatFigure, formatMarkdown } from "../output/table.ts";
 import type { Figures, Run } from "./figures.ts";
@@ -30,6 +31,17 @@ export function planningValues(run: Run): string[] {
     ["Documents in one space", site.option("records", -1), "The largest number measured, which is not a limit"],
   ];
   return [formatMarkdown(HEAD, rows)];
+}
+
+/** Scales the measured load to one core, which leaves the other for bursts. No feature raises the planning value. */
+export function featureCosts(run: Run): string[] {
+  const { features } = run;
+  const rows = Object.values(SETUPS).map(({ label }) => {
+    const rate = Math.min(rateOfOneSpace(run), rounded(1_000 / features.number(label, FEATURE_FIGURES.processor)));
+    return [label, rate, rate / UPDATES_PER_TAB, about(features.number(label, FEATURE_FIGURES.memory))];
+  });
+  const memory = `peak MB with ${features.option("typists")} typists`;
+  return [formatMarkdown(["features", "updates per second", "open tabs", memory], rows)];
 }
 
 export function memoryUse({ day, spaces, service, "service-limited": limited, growth, backend }: Run): string[] {

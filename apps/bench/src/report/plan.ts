@@ -1,4 +1,4 @@
-/** The published results, with the commands that measure them. The sizes are chosen for about 105 minutes on two cores. */
+/** The published results, with the commands that measure them. The sizes are chosen for about 120 minutes on two cores. */
 
 export interface Measurement {
   /** Names the result's file. */
@@ -52,6 +52,7 @@ export const PLAN = [
     small: "--tabs 30,90 --seconds 1",
     minutesMax: 10,
   },
+  { name: "features", command: "features", small: "--typists 15 --warm-up 1 --seconds 2", minutesMax: 25 },
   { name: "service", command: "service", small: SMALL_SERVICE, minutesMax: 9 },
   {
     name: "service-limited",

@@ -5,6 +5,7 @@ import { TABS } from "../workloads/awkward/operations.ts";
 import { RETURN_SECONDS_MAX, RUNS_TABLE, SLOW_SYNC_MS } from "../workloads/compare/day-rows.ts";
 import { CRASH_RATE, WRITERS } from "../workloads/compare/rows.ts";
 import { STEP_TIMEOUT_MS } from "../workloads/compare/working-day.ts";
+import { PAGE_KB } from "../workloads/features/features.ts";
 import { formatCell } from "../output/table.ts";
 import { BOARD } from "../workloads/whiteboard.ts";
 import type { Figures } from "./figures.ts";
@@ -61,6 +62,21 @@ export const SECTIONS: readonly Section[] = [
       ${day.option("warmUpSeconds", 0)} s at the smallest size and ${day.option("warmUpSeconds", -1)} s at the largest,
       while Node.js compiles the servers' code. The table of cold servers shows that warm-up. ${day.option("runs")} runs of
       ${day.option("daySeconds")} s follow on the same processes, and the first table and the chart show their medians.`,
+  },
+  {
+    name: "features",
+    title: "Typing with features",
+    question: "What do tokens, search, `store` and an archive cost?",
+    method: (
+      day,
+    ) => `Each typist edits a page of ${PAGE_KB[0]} to ${PAGE_KB.at(-1)} KB, which two readers watch. The generated
+      keys also split and join paragraphs and correct older text. A typist pauses for 2 s in every 12, and averages five keys
+      per second. Each row starts new peers, and measures ${day.option("seconds")} s after a warm-up of ${day.option("warmUp")} s.
+      A cluster gets fewer typists, because its peers share the machine.
+
+      With tokens, peers also record authors. Each peer gets one query per second. The *queries by prefix* alternate between a
+      find among ten unchanged records and a search in five pages. \`store\` sends Yjs bytes and Markdown to a table in memory.
+      One peer writes the archive, to a folder. CPU time and memory include the query processes.`,
   },
   {
     name: "slow-disk",

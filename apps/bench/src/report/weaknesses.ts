@@ -17,10 +17,8 @@ const UNMEASURED = [
   `**After a start.** Node.js compiles the peer's code while it serves its first load, which takes CPU time and lengthens
     the slowest keystrokes. Only the run on three servers shows it separately. The other short runs
     include some of it for every server.`,
-  `**Editing other than typing.** New paragraphs and deletions of older text start the thread that searches for conflicts,
-    which needs more memory than the working day shows.`,
   `**Encryption.** TLS and access tokens add CPU time and memory to the working day, and lengthen a mass reconnection
-    (\`compare --only day-secure\`). Recording authors adds CPU time to each keystroke.`,
+    (\`compare --only day-secure\`).`,
   `**Small documents.** Yarrow stores replication metadata with each document, which can outweigh a short text. Many short
     sessions raise a peer's memory well above its idle size.`,
   `**Several large documents.** Other users wait while several very large updates arrive at once, and while large documents
@@ -127,6 +125,8 @@ function measured({
       ${formatFigure(many)}. The latter need ${day.text(dayLabel(many, "back"))} s to reconnect.`,
     `**Every edit waits for the disk.** With ${SLOW_SYNC_MS} ms added to each sync, the median keystroke takes
       ${slowDisk.text(dayLabel(slowDisk.size("tabs"), "p50"))} ms instead of ${day.text(dayLabel(few, "p50"))} ms.`,
+    `**Real editing and [features](#typing-with-features) cost more than the working day shows.** New paragraphs and deletions
+      of older text start the thread that searches for conflicts. A query without a prefix waits until every edited page is indexed.`,
     `**Each space commits separately.** Under the same load, a peer of the hosted service uses ${cores(0)} cores with
       ${service.option("spaces")} spaces, and ${cores(-1)} with ${service.option("spaces", -1)}. While idle,
       ${formatFigure(count)} spaces use ${spaces.text(count, "% of a core")} % of a core, and

@@ -32,7 +32,7 @@ export const SETUPS: Readonly<Record<string, Setup & { readonly label: string }>
   },
 };
 
-const FEATURE_FIGURES = {
+export const FEATURE_FIGURES = {
   processor: "CPU ms per key and peer",
   memory: "peak MB per peer",
   key: "key to reader, 99th percentile, ms",
@@ -42,7 +42,7 @@ const FEATURE_FIGURES = {
 } as const;
 
 /** The pages take these sizes in turn. */
-const PAGE_KB: readonly number[] = [25, 35, 45, 50, 55, 65, 75];
+export const PAGE_KB: readonly number[] = [25, 35, 45, 50, 55, 65, 75];
 
 export async function runFeatures({ only, progress, ...options }: FeaturesOptions): Promise<Result> {
   const { warmUp, seconds } = options;
