@@ -61,10 +61,10 @@ describe.each([
 });
 
 describe("[ROW21] the peer reports", () => {
-  async function start() {
+  async function start(options) {
     const lines = [];
     const table = new Table();
-    const peer = await table.startPeer({ log: (line) => lines.push(line) });
+    const peer = await table.startPeer({ log: (line) => lines.push(line), ...options });
     return { table, peer, logged: (text) => lines.filter(({ message }) => message.includes(text)) };
   }
   const gauge = async (peer, name) => Number((await peer.metrics()).match(`\nyarrow_unstored_${name} (.+)`)[1]);
@@ -78,6 +78,13 @@ describe("[ROW21] the peer reports", () => {
     expect(await gauge(peer, "age_seconds")).toBeGreaterThan(0);
     await peer.close();
     expect(logged("not stored yet")).toMatchObject([{ level: "warn", fields: { documents: 3, hasMore: false } }]);
+  });
+
+  test("the sum of all spaces in the metrics", async () => {
+    const { table, peer } = await start({ spaces: { acme: {}, zeta: {} } });
+    table.beforeStore = fail;
+    for (const name of ["acme/1", "acme/2", "zeta/1"]) await type(peer, "Monday", name);
+    await expect.poll(() => gauge(peer, "documents")).toBe(3);
   });
 
   test("nothing if all is stored", async () => {
