@@ -2,8 +2,8 @@
 import { spawn } from "node:child_process";
 import { generateKeyPairSync } from "node:crypto";
 import { once } from "node:events";
-import { rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { expect, it, onTestFinished } from "vitest";
@@ -22,7 +22,14 @@ function createKey() {
   return key;
 }
 
-function launch(key, others, data, program = SERVER) {
+/** Node's arguments for the example as the guide changes it without a lasting writer: each instance has the consumer. */
+function serverWithConsumer() {
+  const [consumer] = readFileSync(WRITER, "utf8").match(/^await peer\.consume.*\n/m);
+  const source = readFileSync(SERVER, "utf8").replace(/^(?=.*waiting for the cluster's data)/m, () => consumer);
+  return ["--input-type=module", "--eval", source];
+}
+
+function launch(key, others, data, args = [SERVER]) {
   const PEERS = others.map(({ peerUrl }) => peerUrl).join() || undefined;
   const env = {
     ...process.env,
@@ -34,7 +41,7 @@ function launch(key, others, data, program = SERVER) {
     PEERS,
     STOP_MS: "120000",
   };
-  const child = spawn(process.execPath, [program], { env, stdio: ["ignore", "pipe", "pipe"] });
+  const child = spawn(process.execPath, args, { cwd: dirname(SERVER), env, stdio: ["ignore", "pipe", "pipe"] });
   child.stderr.pipe(process.stderr);
   const exited = once(child, "close");
   onTestFinished(() => (child.kill("SIGKILL"), exited));
@@ -42,17 +49,19 @@ function launch(key, others, data, program = SERVER) {
 }
 
 async function startWriter(key) {
-  const { child } = launch(key, [], temporaryFolder(), WRITER);
+  const { child } = launch(key, [], temporaryFolder(), [WRITER]);
   const lines = [];
   createInterface(child.stdout).on("line", (line) => lines.push(line));
   await until(() => lines.length > 0);
   return { peerUrl: lines[0], mails: () => lines.slice(1) };
 }
 
-async function startInstance(key, others, data = temporaryFolder()) {
-  const { child, exited } = launch(key, others, data);
+async function startInstance(key, others, { data = temporaryFolder(), args, mails } = {}) {
+  const { child, exited } = launch(key, others, data, args);
   const ready = Promise.withResolvers();
-  createInterface(child.stdout).once("line", ready.resolve);
+  createInterface(child.stdout).on("line", (line) =>
+    line.startsWith("http") ? ready.resolve(line) : mails.push(line),
+  );
   void exited.then(() => ready.reject(new Error("the instance ended before it was ready")));
   const [url, peerUrl] = (await ready.promise).split(" ");
   const signal = (name) => child.kill(name);
@@ -82,13 +91,14 @@ async function changeSettings({ url }, fields) {
   expect((await fetch(`${url}/settings`, request)).status).toBe(204);
 }
 
-/** Replaces a fleet twice, checks that nothing is lost or reset, and returns its last instance. */
-async function replaceUnderLoad(key, writer) {
-  let serving = [await startInstance(key, writer ? [writer] : [])];
+/** Replaces a fleet twice, checks that nothing is lost, reset or repeated, and returns its last instance. */
+async function replaceUnderLoad(startBeside, mails) {
+  let serving = [await startBeside([])];
   expect(await settingsAt(serving[0])).toEqual({ signups: "closed" });
   expect(await get(serving[0], "settings")).toBe(404);
   await changeSettings(serving[0], { signups: "open" });
   for (let order = 0; order < 20; order++) await put(serving[0], `orders/${order}`, { order });
+  await until(() => mails().length === 20);
 
   const acknowledged = [];
   const statuses = new Set();
@@ -106,7 +116,7 @@ async function replaceUnderLoad(key, writer) {
   for (const size of [2, 1]) {
     const old = serving;
     const goal = sent + CARTS;
-    const starting = Array.from({ length: size }, () => startInstance(key, writer ? [writer] : old));
+    const starting = Array.from({ length: size }, () => startBeside(old));
     const [added] = await Promise.all([Promise.all(starting), load(() => sent >= goal)]);
     for (const instance of added) expect(await settingsAt(instance)).toEqual({ signups: "open" });
     serving = [...old, ...added];
@@ -123,11 +133,17 @@ async function replaceUnderLoad(key, writer) {
   const [last] = serving;
   for (const count of acknowledged) expect(await get(last, `carts/${count}`)).toEqual({ count });
   expect([204, 503, "refused"]).toEqual(expect.arrayContaining([...statuses]));
+  await put(last, "orders/last", { order: 20 });
+  await until(() => mails().includes("mail for orders/last"));
+  expect(mails()).toHaveLength(21);
   return last;
 }
 
-it("[EPH1, EPH4] a fleet without a lasting peer is replaced under load, and loses and resets nothing", async () => {
-  const last = await replaceUnderLoad(createKey());
+it("[EPH1, EPH4] a fleet without a lasting peer is replaced under load, and loses, resets and repeats nothing", async () => {
+  const key = createKey();
+  const mails = [];
+  const startBeside = (others) => startInstance(key, others, { args: serverWithConsumer(), mails });
+  const last = await replaceUnderLoad(startBeside, () => mails);
   await changeSettings(last, { signups: null });
   expect(await settingsAt(last)).toEqual({ signups: "closed" });
 });
@@ -135,10 +151,7 @@ it("[EPH1, EPH4] a fleet without a lasting peer is replaced under load, and lose
 it("[EPH1, EPH4] a fleet with a lasting writer is replaced under load, and loses, resets and repeats nothing", async () => {
   const key = createKey();
   const writer = await startWriter(key);
-  const last = await replaceUnderLoad(key, writer);
-  await put(last, "orders/last", { order: 20 });
-  await until(() => writer.mails().includes("mail for orders/last") && writer.mails().length >= 21);
-  expect(writer.mails()).toHaveLength(21);
+  await replaceUnderLoad(() => startInstance(key, [writer]), writer.mails);
 });
 
 it("[EPH11] an instance that restarts while its writer is away listens, and resets no setting", async () => {
@@ -146,13 +159,13 @@ it("[EPH11] an instance that restarts while its writer is away listens, and rese
   const data = temporaryFolder();
   const lasting = await startPeer({ cluster: "shop", key });
   const others = [{ peerUrl: lasting.url }];
-  const crashed = await startInstance(key, others, data);
+  const crashed = await startInstance(key, others, { data });
   crashed.signal("SIGKILL");
   await crashed.exited;
   await lasting.pauseLinks(true);
   await lasting.writeRecords([{ name: "settings", value: { signups: "open" } }]);
 
-  const instance = await startInstance(key, others, data);
+  const instance = await startInstance(key, others, { data });
   await changeSettings(instance, { banner: "Sale" });
   expect(await settingsAt(instance)).toEqual({ signups: "closed", banner: "Sale" });
   await lasting.pauseLinks(false);
@@ -181,7 +194,7 @@ it("[EPH14] an instance that restarts on its folder hands over after a signal th
   const [key, data] = [createKey(), temporaryFolder()];
   const lasting = await startPeer({ cluster: "shop", key });
   const others = [{ peerUrl: lasting.url }];
-  const crashed = await startInstance(key, others, data);
+  const crashed = await startInstance(key, others, { data });
   await lasting.pauseLinks(true);
   expect(await put(crashed, "carts/1", { count: 1 })).toBe(204);
   crashed.signal("SIGKILL");
