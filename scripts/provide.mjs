@@ -2,7 +2,7 @@
  * `node scripts/provide.mjs GOAL` installs and builds what an npm script needs.
  *
  * The demo needs less than half of the dependencies, and no compiler. It leaves a mark, so that the next script that
- * needs the whole build makes it. Missing files would not tell, because those of an older commit may still be there.
+ * needs the whole build makes it. Checking for its files is not enough, because they may be from an older commit.
  */
 import { existsSync, unlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
