@@ -91,7 +91,7 @@ async function changeSettings({ url }, fields) {
   expect((await fetch(`${url}/settings`, request)).status).toBe(204);
 }
 
-/** Replaces a fleet twice, checks that nothing is lost, reset or repeated, and returns its last instance. */
+/** Replaces a fleet twice amid 21 orders, checks that nothing is lost or reset, and returns its last instance. */
 async function replaceUnderLoad(startBeside, mails) {
   let serving = [await startBeside([])];
   expect(await settingsAt(serving[0])).toEqual({ signups: "closed" });
@@ -135,7 +135,6 @@ async function replaceUnderLoad(startBeside, mails) {
   expect([204, 503, "refused"]).toEqual(expect.arrayContaining([...statuses]));
   await put(last, "orders/last", { order: 20 });
   await until(() => mails().includes("mail for orders/last"));
-  expect(mails()).toHaveLength(21);
   return last;
 }
 
@@ -144,6 +143,7 @@ it("[EPH1, EPH4] a fleet without a lasting peer is replaced under load, and lose
   const mails = [];
   const startBeside = (others) => startInstance(key, others, { args: serverWithConsumer(), mails });
   const last = await replaceUnderLoad(startBeside, () => mails);
+  expect(mails).toHaveLength(21);
   await changeSettings(last, { signups: null });
   expect(await settingsAt(last)).toEqual({ signups: "closed" });
 });
@@ -152,6 +152,7 @@ it("[EPH1, EPH4] a fleet with a lasting writer is replaced under load, and loses
   const key = createKey();
   const writer = await startWriter(key);
   await replaceUnderLoad(() => startInstance(key, [writer]), writer.mails);
+  expect(writer.mails()).toHaveLength(21);
 });
 
 it("[EPH11] an instance that restarts while its writer is away listens, and resets no setting", async () => {
