@@ -11,7 +11,11 @@ export const programs = ["apps/peer", "apps/console", "apps/playground"];
 /** Installs only the dependencies of these packages, at the versions in the lock file. */
 export function installOnly(folders) {
   const filters = folders.map((folder) => `--filter={./${folder}}...`);
-  run("npx", ["--yes", readManifest(".").packageManager, "install", "--frozen-lockfile", "--prod=false", ...filters]);
+  const install = ["--yes", readManifest(".").packageManager, "install", "--frozen-lockfile"];
+  // pnpm checks the lock file against the registry, and remembers the result. A filtered install that makes this check
+  // itself can then stall for 90 s before its first download.
+  run("npx", [...install, "--lockfile-only", "--ignore-scripts"]);
+  run("npx", [...install, "--prod=false", ...filters]);
 }
 
 export function readManifest(folder) {
