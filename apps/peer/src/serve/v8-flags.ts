@@ -57,6 +57,12 @@ const GROWTH_PERCENT = { min: 50, max: 200 } as const;
  * unless short-lived data outgrows this size; see {@link needsLargerYoungGeneration}.
  */
 const YOUNG_BYTES_MAX = 32 * 1024 * 1024;
+/**
+ * The least size of each half of a worker thread's young generation. The growth factor that limits the main thread
+ * applies to all threads, and would hold them at V8's 1 MiB. Every decoded page would then reach the old generation,
+ * which doubles the cost of indexing or storing it.
+ */
+const THREAD_SEMI_SPACE_MIB = 8;
 /** Full collections that are further apart cost too little to be worth a larger young generation. */
 const FREQUENT_COLLECTION_MS = 5_000;
 /** This many writes through an API between two full collections are an import, which promotes as much at any size. */
@@ -84,6 +90,7 @@ export function setV8Flags(): void {
   for (const flag of FLAGS) setFlagsFromString(flag);
   isMemorySmall = Math.min(process.constrainedMemory() || Infinity, totalmem() || Infinity) <= SMALL_MEMORY.limitBytes;
   if (isMemorySmall) setFlagsFromString(SMALL_MEMORY.flag);
+  else setFlagsFromString(`--min-semi-space-size=${budgetOf(THREAD_SEMI_SPACE_MIB)}`);
   if (process.uptime() < NO_MEMORY_REDUCER.uptimeSecondsMax) setFlagsFromString(NO_MEMORY_REDUCER.flag);
   let oldBytes = oldGenerationBytes();
   let mayGrowYoung = false;

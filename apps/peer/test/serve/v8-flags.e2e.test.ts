@@ -76,6 +76,25 @@ it("the young generation stops growing, however much long-lived data passes thro
   expect(Number(stdout)).toBeLessThan(63 * 2 ** 20);
 });
 
+it.each([
+  [0, 8],
+  [768, 3],
+  [256, 1],
+])("with a memory limit of %d MiB, a thread starts with %d MiB for new objects", async (limit, expected) => {
+  const module = fileURLToPath(new URL("../../src/serve/v8-flags.ts", import.meta.url));
+  const thread = `
+    const young = require("node:v8").getHeapSpaceStatistics().find((space) => space.space_name === "new_space");
+    console.log(young.space_used_size + young.space_available_size);`;
+  const script = `process.constrainedMemory = () => ${limit} * 2 ** 20;
+    (await import(process.argv[1])).setV8Flags();
+    // As on a busy peer, whose main thread has reached its limit.
+    (await import("node:v8")).setFlagsFromString("--semi-space-growth-factor=1");
+    const { Worker } = await import("node:worker_threads");
+    new Worker(process.argv[2], { eval: true, execArgv: [] });`;
+  const { stdout } = await promisify(execFile)(process.execPath, ["--input-type=module", "-e", script, module, thread]);
+  expect(Math.round(Number(stdout) / 2 ** 20)).toBe(expected);
+});
+
 it("the young generation grows past that limit when short-lived data keeps outliving it", async () => {
   const module = fileURLToPath(new URL("../../src/serve/v8-flags.ts", import.meta.url));
   const script = `

@@ -15,7 +15,7 @@ import { isMemorySmall } from "../memory/memory-budget.ts";
 import { privateBytesOf } from "../memory/memory-limit.ts";
 import { THREAD_FLAGS, threadFile } from "./thread-files.ts";
 import type { ThreadName } from "./thread-files.ts";
-import { childProcesses, threadHeapMib } from "./thread-memory.ts";
+import { SMALL_YOUNG_HEAP_MIB, childProcesses, threadHeapMib } from "./thread-memory.ts";
 
 // Not imported, because Turbopack would take `new Worker(path)` as a reference to every file in this folder.
 const threads = process.getBuiltinModule("node:worker_threads");
@@ -41,7 +41,9 @@ export function startThread<Request, Answer>(
 
 /** Starts a thread from source text that needs only Node's own modules. Throws as {@link startThread} does. */
 export function startInlineThread<Request, Answer>(name: string, source: string): Child<Request, Answer> {
-  return new Child([threadLauncher(source, { eval: true, execArgv: [], env: {}, name: `yarrow-${name}` })]);
+  const resourceLimits = { maxYoungGenerationSizeMb: SMALL_YOUNG_HEAP_MIB };
+  const options = { eval: true, execArgv: [], env: {}, resourceLimits, name: `yarrow-${name}` };
+  return new Child([threadLauncher(source, options)]);
 }
 
 /**

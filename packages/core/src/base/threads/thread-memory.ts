@@ -13,8 +13,8 @@ const THREAD_HEAP_PERCENT = 75;
 const PROCESS_FULL_PERCENT = 95;
 /** A job is large if its thread holds this part of that limit, including buffers. */
 const LARGE_JOB_PERCENT = 20;
-/** The young generation of a worker thread under a small memory limit. */
-const SMALL_YOUNG_HEAP_MIB = 3;
+/** The young generation of a worker thread under a small memory limit, and of one that decodes no documents. */
+export const SMALL_YOUNG_HEAP_MIB = 3;
 
 /** A thread's limit also counts garbage, unlike Node's. */
 const GARBAGE_FACTOR = 1.3;
