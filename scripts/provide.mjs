@@ -10,6 +10,7 @@ import { installOnly, programs, root, run } from "./checkout.mjs";
 
 const TOOLS = join(root, "scripts/node_modules");
 const PARTLY_BUILT = join(root, "node_modules/.partly-built");
+const COMPILED = join(root, "packages/core/dist");
 const GOALS = { demo, tools, build, "any-build": anyBuild };
 
 GOALS[process.argv[2]]();
@@ -35,7 +36,7 @@ function build() {
 }
 
 function anyBuild() {
-  if (existsSync(PARTLY_BUILT)) build();
+  if (existsSync(PARTLY_BUILT) || !existsSync(COMPILED)) build();
 }
 
 function runScript(folder, script) {
