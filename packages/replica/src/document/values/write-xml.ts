@@ -50,7 +50,9 @@ function writeChildren(type: SharedType, depth: number, writer: Writer): string 
   let xml = "";
   let run = "";
   const write = (inner: string, around: readonly Tag[]): void => {
-    if (inner !== "") xml += wrap([...[...marks].sort(byName).map(([, mark]) => mark), ...around], inner, writer);
+    if (inner === "") return;
+    const tags = marks.size === 0 ? around : [...[...marks].sort(byName).map(([, mark]) => mark), ...around];
+    xml += wrap(tags, inner, writer);
   };
   for (let item = type._start; item !== null; item = item.right) {
     if (item.deleted) continue;
@@ -88,6 +90,7 @@ function writeChild(child: unknown, depth: number, writer: Writer): string {
 }
 
 function attributesOf(type: SharedType, depth: number, writer: Writer): Attributes {
+  if (type._map.size === 0) return [];
   const live = [...type._map].filter(([, item]) => !item.deleted);
   return live.map(([name, item]) => [name, writer.toJson(item.content.getContent().at(-1), depth + 1)]);
 }
@@ -124,10 +127,12 @@ function lexicalTextTags(node: SharedType, depth: number, writer: Writer): Tag[]
 }
 
 function tag(name: string, attributes: Attributes): Tag {
+  const escaped = escapeName(name);
+  if (attributes.length === 0) return { open: `<${escaped}>`, close: `</${escaped}>` };
   const written = attributes
     .toSorted(byName)
     .map(([key, value]) => ` ${escapeName(key)}="${escapeAttribute(textOf(value))}"`);
-  return { open: `<${escapeName(name)}${written.join("")}>`, close: `</${escapeName(name)}>` };
+  return { open: `<${escaped}${written.join("")}>`, close: `</${escaped}>` };
 }
 
 function wrap(tags: readonly Tag[], inner: string, { spend }: Writer): string {
@@ -136,6 +141,7 @@ function wrap(tags: readonly Tag[], inner: string, { spend }: Writer): string {
 }
 
 function writeText(text: string, { spend }: Writer): string {
+  if (text === "") return "";
   const escaped = escapeText(text);
   spend?.(2 * escaped.length);
   return escaped;
@@ -161,7 +167,7 @@ const ENTITIES: Readonly<Record<string, string>> = {
 
 /** XML 1.0 has no way to write the other control characters, so they become U+FFFD. */
 function escapeText(text: string): string {
-  return text.replaceAll(/[&<>]|[^\t\n -\uFFFD]/g, (character) => ENTITIES[character] ?? "\uFFFD");
+  return text.replace(/[&<>]|[^\t\n -\uFFFD]/g, (character) => ENTITIES[character] ?? "\uFFFD");
 }
 
 /** Parsers turn literal tabs and line breaks in an attribute into spaces. */
@@ -176,7 +182,7 @@ const NOT_IN_NAME = new RegExp(`^[^${LETTERS}]|[^${LETTERS}0-9.:-]|_(?=x[0-9A-F]
 
 function escapeName(name: string): string {
   if (name === "") return "_x_";
-  return name.replaceAll(
+  return name.replace(
     NOT_IN_NAME,
     (character) => `_x${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, "0")}_`,
   );
