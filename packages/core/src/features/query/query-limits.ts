@@ -8,8 +8,11 @@ const MIB = 1024 * KIB;
  * Higher: query results are staler. Lower: frequently written documents cost more processor time.
  */
 export const PROJECTION_INTERVAL_MS = 500;
-/** The share of one core for indexing that nothing waits for, in all spaces together. Lower: SQL queries wait longer. */
-export const BACKGROUND_SHARE = 0.1;
+/**
+ * The share of one core for indexing that nothing waits for, in all spaces together. It counts only the indexing thread.
+ * V8's own threads add about a quarter, which makes a tenth. Lower: SQL queries wait longer.
+ */
+export const BACKGROUND_SHARE = 0.08;
 /** The processor time that such indexing can save up while it is idle. */
 export const BACKGROUND_BURST_MS = 500;
 /** The longest that a change is deferred to stay within that share. Half of the history window applies if it is less. */
