@@ -85,7 +85,9 @@ export async function removeRow(
     const isErasure = isLate
       ? memory.lastStore(name)!.incarnation < erasure.incarnation
       : erasure.incarnation > 0 && !isAbsenceRecorded(store, erasure);
+    const mayHaveMissedInsert = isLate && row.revision === undefined;
     row = await removeOnce(parts, name, row, isErasure ? "document.erase" : "document.delete", deletion);
+    if (mayHaveMissedInsert) row = await readLateInsert(parts, document, deletion);
   }
   // A store that has finished meanwhile may be a late one, and that of a new document is still needed.
   if (memory.lastStore(name) === last && last?.incarnation !== document.incarnation) memory.forget(name);
@@ -119,6 +121,16 @@ async function removeOnce(
       log({ level: "warn", message, fields: { name, revision: row.revision } });
     }
   }
+}
+
+/** A store can insert the row after a read has found none. A removal without a revision then leaves that row. */
+async function readLateInsert(
+  parts: RowParts,
+  document: NamedIncarnation,
+  { signal }: Occasion,
+): Promise<Row | undefined> {
+  const row = await parts.calls.read(document.name, signal).catch(unlessRefused);
+  return row?.revision !== undefined && isLateStore(parts, document, row) ? row : undefined;
 }
 
 /** A deleting call must finish even if a tab has already begun a new document, which cannot have been stored yet. */

@@ -112,6 +112,44 @@ describe("[ROW10] a deleting call", () => {
     await settle(peer);
     expect([table.calls, table.rows.size]).toEqual([["store page", "delete page", "delete page"], 0]);
   });
+
+  /** The first store ends after the next read of the row, and before that read's answer arrives. */
+  async function startWithOvertakingStore() {
+    const table = new Table();
+    const peer = await table.startPeer();
+    const read = Promise.withResolvers();
+    table.beforeStore = () => read.promise;
+    await type(peer, "Secret");
+    const flushed = peer.flush("page");
+    await until(() => table.requests.length === 1);
+    table.afterLoad = ({ name }) => {
+      if (name !== "page") return undefined;
+      table.afterLoad = () => {};
+      read.resolve();
+      return flushed;
+    };
+    return { table, peer };
+  }
+
+  test.each([
+    ["delete", []],
+    ["erase", []],
+    ["rename", ["moved"]],
+  ])("%s removes a row that the first store has inserted after the call's read", async (call, left) => {
+    const { table, peer } = await startWithOvertakingStore();
+    await CALLS[call](peer);
+    await settle(peer);
+    expect([...table.rows.keys()]).toEqual(left);
+  });
+
+  test("keeps the application's row that has replaced such a store", async () => {
+    const { table, peer } = await startWithOvertakingStore();
+    table.beforeStore = (request) => request.type === "document.delete" && table.set("page", plain("New page"));
+    await peer.delete("page");
+    await settle(peer);
+    expect(table.rows.get("page").answer).toEqual(plain("New page"));
+    expect(table.calls.filter((call) => call === "delete page")).toHaveLength(1);
+  });
 });
 
 describe("[ROW11] a peer that has only the deletion", () => {
