@@ -60,7 +60,7 @@ const YOUNG_BYTES_MAX = 32 * 1024 * 1024;
 /**
  * The least size of each half of a worker thread's young generation. The growth factor that limits the main thread
  * applies to all threads, and would hold them at V8's 1 MiB. Every decoded page would then reach the old generation,
- * which doubles the cost of indexing or storing it.
+ * which doubles the cost of decoding it.
  */
 const THREAD_SEMI_SPACE_MIB = 8;
 /** Full collections that are further apart cost too little to be worth a larger young generation. */
