@@ -5,6 +5,6 @@ export * from "./wire/collection-limits.ts";
 export * from "./wire/collection-protocol.ts";
 export * from "./wire/ended-copies.ts";
 export * from "./wire/multiplexer.ts";
-export { decodeNameFilter } from "./wire/name-filter.ts";
+export { NameFilter, probesOf } from "./wire/name-filter.ts";
 export type * from "./wire/record-types.ts";
 export * from "./wire/removed-container.ts";

@@ -80,6 +80,13 @@ export const PROBLEMS = {
     title: "The database file is damaged",
     remedy: "Restart the peer if it has neighbours. Otherwise restore a backup.",
   },
+  /** Polls and comparisons have been waiting for the main thread for a while. */
+  devices: {
+    message: "the peer is too busy to answer devices promptly",
+    isWarning: true,
+    title: "Devices get their changes late",
+    remedy: "Spread the devices over more peers, or give them narrower prefixes.",
+  },
   /** A disk sync has not returned for several seconds. */
   disk: {
     message: "the disk is not responding; edits are waiting",

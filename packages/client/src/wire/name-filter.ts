@@ -6,20 +6,39 @@ import { NAME_FILTER_BYTES_MAX } from "./collection-limits.ts";
 export function encodeNameFilter(names: readonly string[]): string | undefined {
   if (names.length > 4 * NAME_FILTER_BYTES_MAX) return undefined;
   const bytes = new Uint8Array(Math.min(3 * names.length + 3, NAME_FILTER_BYTES_MAX));
-  for (const name of names) for (const bit of bitsOf(name, bytes)) bytes[bit >> 3]! |= 1 << (bit & 7);
+  for (const probe of names.flatMap(probesOf)) {
+    const bit = probe % (8 * bytes.length);
+    bytes[bit >> 3]! |= 1 << (bit & 7);
+  }
   return toBase64(bytes);
 }
 
-/** The function is true for each encoded name, and for a few others. */
-export function decodeNameFilter(filter: string | undefined): (name: string) => boolean {
-  if (!filter) return () => true;
-  const bytes = fromBase64(filter);
-  return (name) => bitsOf(name, bytes).every((bit) => bytes[bit >> 3]! & (1 << (bit & 7)));
-}
-
 /** FNV-1a, mixed again for each bit. Devices and peers of all releases must agree on it. */
-function bitsOf(name: string, { length }: Uint8Array): number[] {
+export function probesOf(name: string): number[] {
   let hash = 0x811c9dc5;
   for (let at = 0; at < name.length; at++) hash = Math.imul(hash ^ name.charCodeAt(at), 0x01000193);
-  return [0, 1, 2].map(() => ((hash = Math.imul(hash ^ (hash >>> 15), 0x85ebca6b)) >>> 8) % (8 * length));
+  return [0, 1, 2].map(() => (hash = Math.imul(hash ^ (hash >>> 15), 0x85ebca6b)) >>> 8);
+}
+
+/** A decoded filter. It has each encoded name, and a few others. A missing one has all names. */
+export class NameFilter {
+  readonly #bytes: Uint8Array;
+
+  constructor(filter: string | undefined) {
+    this.#bytes = filter ? fromBase64(filter) : Uint8Array.of(0xff);
+  }
+
+  has(name: string): boolean {
+    return this.passes(probesOf(name));
+  }
+
+  /** Like `has`, for a name that is tested against many filters. */
+  passes(probes: readonly number[]): boolean {
+    const bytes = this.#bytes;
+    for (const probe of probes) {
+      const bit = probe % (8 * bytes.length);
+      if ((bytes[bit >> 3]! & (1 << (bit & 7))) === 0) return false;
+    }
+    return true;
+  }
 }

@@ -17,6 +17,7 @@ const { values: options } = parseArgs({
     seed: { type: "string", default: "1" },
     count: { type: "string", default: "1" },
     scene: { type: "string" },
+    "full-queue": { type: "boolean" },
     reduce: { type: "boolean" },
     verbose: { type: "boolean" },
   },
@@ -28,7 +29,8 @@ const scenesOf = (seed) =>
   Object.keys(SCENES)
     .filter((title) => title.includes(options.scene))
     .map((title) => sceneOf(title, seed));
-for (const plan of seeds.flatMap(options.scene === undefined ? planOf : scenesOf)) {
+for (const steps of seeds.flatMap(options.scene === undefined ? planOf : scenesOf)) {
+  const plan = { ...steps, hasFullQueue: options["full-queue"] };
   const result = await run(plan);
   print(plan, options.reduce && result.violation ? await reduce(plan, result) : result);
   if (result.violation) process.exitCode = 1;
@@ -57,6 +59,9 @@ function print({ seed, title }, { transcript, violation }): void {
   const label = title ? `seed ${seed} --scene "${title}"` : `seed ${seed}`;
   const verdict = violation ? `${violation.kind}: ${violation.name} ${violation.detail}` : "passed";
   const lines = [...shown, `${label} (transcript ${hash("sha1", transcript.join()).slice(0, 8)}) ${verdict}`];
-  if (violation) lines.push(`Replay: npm run simulate -- --records --${label} --reduce`);
+  if (violation)
+    lines.push(
+      `Replay: npm run simulate -- --records --${label}${options["full-queue"] ? " --full-queue" : ""} --reduce`,
+    );
   console.log(lines.join("\n").replaceAll(/x{20,}/g, "x…"));
 }

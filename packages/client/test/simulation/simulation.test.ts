@@ -22,6 +22,11 @@ it("[COL60] random runs lose no change and bring back nothing erased, and a seed
   expect(runs.at(-1)).toBe(runs[0]);
 });
 
+it("[COL60] [DEV1] so do runs in which the peers' queue of devices is always full", async () => {
+  const count = IS_FULL_RUN ? 8 : 1;
+  expect(await simulate("--full-queue", "--count", `${count}`)).toHaveLength(count);
+});
+
 it("[COL60] [RULE14] the scenes pass the same checks", LONG, async () => {
   const runs = await simulate("--scene", "", "--count", `${rounds(2)}`);
   expect(runs.length).toBeGreaterThan(1);

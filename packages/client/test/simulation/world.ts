@@ -4,6 +4,7 @@ import { WITHHELD_RETRY_MS_MAX } from "../../src/wire/collection-limits.ts";
 import { reseed } from "./chance.ts";
 import * as checks from "./checks.ts";
 import { Device } from "./device.ts";
+import { fillQueue } from "./full-queue.ts";
 import { Ledger } from "./ledger.ts";
 import { NAMES } from "./plan.ts";
 import { Sites } from "./sites.ts";
@@ -21,7 +22,8 @@ const CALL_MS_MAX = 120_000;
 /** Resolves to the transcript, and to the first violation if there is one. */
 export async function run(plan) {
   reseed(plan.seed);
-  const world = new World();
+  const world = new World(plan.hasFullQueue);
+  const emptyQueue = plan.hasFullQueue ? fillQueue() : undefined;
   const crashed = (error) => world.report("crash", "", error?.stack ?? String(error));
   process.on("unhandledRejection", crashed);
   const play = () =>
@@ -30,6 +32,7 @@ export async function run(plan) {
       .catch(crashed)
       .finally(() => world.close());
   await runInVirtualTime(play, () => world.checkTabs()).catch(crashed);
+  emptyQueue?.();
   process.off("unhandledRejection", crashed);
   return { transcript: world.transcript, violation: world.violation };
 }
@@ -56,6 +59,12 @@ class World {
   violation;
   /** Since the last calm. */
   #hasFaults = false;
+  /** The time in which a device catches up without faults. */
+  readonly #quietMs;
+
+  constructor(hasFullQueue) {
+    this.#quietMs = hasFullQueue ? CALM_MS : QUIET_MS;
+  }
 
   get tabs() {
     return this.devices.flatMap(({ tabs }) => tabs);
@@ -108,7 +117,7 @@ class World {
     this.sites.join();
     await this.sites.settle();
     const hasPhotos = this.tabs.some(({ outbox }) => outbox?.state.items.some(({ kind }) => kind === "file"));
-    await pass(this.#hasFaults || hasPhotos ? CALM_MS : QUIET_MS);
+    await pass(this.#hasFaults || hasPhotos ? CALM_MS : this.#quietMs);
     this.#hasFaults = false;
     await this.sites.settle();
     await checks.checkGivenBack(this, this.lastCopies.splice(0), this.deniedCopies);
@@ -166,7 +175,7 @@ class World {
         await this.outcome(tab, tab.outbox.discard(item));
       }
     }
-    await pass(QUIET_MS);
+    await pass(this.#quietMs);
     await checks.checkLists(this);
     await this.#allowReturns();
     if (this.ledger.erasures.length === 0 || this.violation) return;

@@ -11,7 +11,8 @@ import type { LogLine } from "../base/monitoring/log.ts";
 import type { Operation } from "../scopes/operations.ts";
 import type { ServedNames } from "../scopes/served-names.ts";
 import type { DocumentCopier } from "../documents/copy.ts";
-import type { ChangeFeed } from "../documents/change-feed.ts";
+import type { ChangeFeed } from "../documents/feed/change-feed.ts";
+import type { WaitingDevices } from "../documents/feed/waiting-devices.ts";
 import type { CollectionParts } from "../features/collections/parts.ts";
 import type { CursorCipher } from "./prefix-cursors.ts";
 import type { PeerConflicts } from "../features/conflicts/peer-conflicts.ts";
@@ -115,6 +116,7 @@ export interface Sources extends HostSources {
   readonly restoreVersion: PeerConflicts["restoreVersion"];
   readonly conflicts: PeerConflicts;
   readonly feed: ChangeFeed;
+  readonly devices: WaitingDevices;
   readonly cursors: CursorCipher;
   readonly collections: CollectionParts;
   readonly records: ListParts & WriteParts;

@@ -92,6 +92,16 @@ export const METRICS = {
   yarrow_session_received_bytes_total: { kind: "counter", help: "Bytes received from clients" },
   yarrow_deliveries_total: { kind: "counter", help: "Frames sent to clients, counted once per recipient" },
   yarrow_delivered_bytes_total: { kind: "counter", help: "Bytes sent to clients, counted once per recipient" },
+  yarrow_devices_waiting: {
+    kind: "gauge",
+    help: "Polls and comparisons that are ready to be answered, and wait for the time that writers and editors leave",
+  },
+  yarrow_device_turns_total: { kind: "counter", help: "Waits of polls and comparisons for their turn" },
+  yarrow_device_delay_seconds_total: {
+    kind: "counter",
+    help: "Total duration of those waits; divide its rate by that of yarrow_device_turns_total for the mean delay",
+    worry: "a mean above a second: [add a peer](../guides/capacity-planning.md)",
+  },
   yarrow_store_bytes: {
     kind: "gauge",
     help: "Total size of the store's files on disk",

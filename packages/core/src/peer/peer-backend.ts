@@ -5,9 +5,13 @@ import { describeDocument } from "../documents/document-detail.ts";
 import type { Show } from "../documents/document-detail.ts";
 import { DETAIL } from "../documents/describe.ts";
 import { unpackRoots } from "../documents/packed-roots.ts";
+import { WaitingDevices } from "../documents/feed/waiting-devices.ts";
 import { importUpdate } from "../documents/import-update.ts";
 import { ConflictCounts } from "../features/collections/conflict-counts.ts";
 import { LargeCollections } from "../features/collections/large-collections.ts";
+import { Listings } from "../features/collections/pull/listings.ts";
+import { SelectionWatches } from "../features/collections/pull/selection-watch.ts";
+import { ServedRecords } from "../features/collections/served-records.ts";
 import { CursorCipher } from "../http/prefix-cursors.ts";
 import type { Sources } from "../http/route.ts";
 import { addressesToDial } from "../members/inviter.ts";
@@ -210,6 +214,7 @@ function createSources(running: PeerContext): Sources {
     restoreVersion: (...request) => services.features.conflicts.restoreVersion(...request),
     show: showOf(running),
     feed,
+    devices: new WaitingDevices(services.counters, services.problems),
     queries,
     members,
     metrics,
@@ -231,6 +236,9 @@ function createSources(running: PeerContext): Sources {
       tasks: services.features.tasks,
       counts: new ConflictCounts(services.features.conflicts, parts.store.caches),
       large: new LargeCollections(services.problems),
+      served: new ServedRecords(parts.store),
+      listings: new Listings(),
+      watches: new SelectionWatches(),
       staleEdits: services.features.staleEdits,
       users: services.authentication?.users,
       assertMayDelete: services.bridge.assertMayDelete,

@@ -13,7 +13,7 @@ import { Backups } from "../backup/backups.ts";
 import { visibleTo } from "../features/conflicts/visibility.ts";
 import { Consumers } from "../features/consumers/consumers.ts";
 import { TransferGiver } from "../database-transfer/giver.ts";
-import { ChangeFeed } from "../documents/change-feed.ts";
+import { ChangeFeed } from "../documents/feed/change-feed.ts";
 import type { HandleHost } from "../documents/document-handle.ts";
 import { encodeTokenText } from "../documents/fresh-reads.ts";
 import { Handles } from "../documents/handles.ts";
@@ -190,7 +190,7 @@ export class PeerServices {
       problems: this.problems,
       conflicts: (name, hurry) => this.features.conflicts.count(name, hurry),
     });
-    this.feed = new ChangeFeed(store, () => store.syncs.synced(), names);
+    this.feed = new ChangeFeed(store, () => store.syncs.synced(), names, store.caches);
     const peer: Pick<Peer, "status" | "waitFor"> = {
       status: () => owner.peer().status(),
       waitFor: (...request) => owner.peer().waitFor(...request),

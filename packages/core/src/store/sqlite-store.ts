@@ -109,6 +109,10 @@ export class SqliteStore implements Store {
   heldHistory: HeldHistory = { names: () => [], after: () => Number.POSITIVE_INFINITY };
   /** Called inside a transaction that prunes, erases or quarantines log rows of a document. */
   onHistoryRemoved: ((document: DocumentId) => void) | undefined;
+  /** How often that has happened. */
+  historyRemovals = 0;
+  /** Called inside a transaction that changes, ends, erases or quarantines a document. */
+  onDocumentWritten: ((name: string) => void) | undefined;
   readonly #scrub: ScrubSchedule;
   /** Whether the write-ahead log is missing after an unclean shutdown, so that the latest writes may be lost. */
   readonly lacksLog: boolean;
@@ -134,7 +138,10 @@ export class SqliteStore implements Store {
     this.#counts = this.syncs.view(() => this.#countRows());
     this.#documents = new DocumentTable(connection);
     this.lost = new LostRows(connection, this.#documents);
-    this.#log = new LogTable(connection, damaged, (document) => this.onHistoryRemoved?.(document));
+    this.#log = new LogTable(connection, damaged, (document) => {
+      this.historyRemovals++;
+      this.onHistoryRemoved?.(document);
+    });
     this.#snapshots = new SnapshotTable(connection, damaged);
     this.#pending = new PendingTable(connection);
     this.#buckets = new BucketTable(connection, this.caches);
@@ -318,6 +325,7 @@ export class SqliteStore implements Store {
     this.#documents.write(row, keepsFence);
     this.lost.note(row);
     this.large.noteWritten(row);
+    this.onDocumentWritten?.(row.name);
   }
 
   /** The names of all documents that were ever erased. This may scan the whole table. */

@@ -55,6 +55,18 @@ export const CACHE_KINDS = {
     unit: "entries",
     sizeMax: 200_000,
   },
+  "feed-pages": {
+    holds: "The names and times of the log rows that the change feed has just read, at about 200 bytes each",
+    onMiss: "The rows are read again",
+    unit: "entries",
+    sizeMax: 20_000,
+  },
+  "served-records": {
+    holds: "The values and encoded states of the records that devices have just been sent",
+    onMiss: "The record is read again",
+    unit: "bytes",
+    sizeMax: 8 * MIB,
+  },
   "known-states": {
     holds: "The state vectors and delete sets of large records that devices were sent",
     onMiss: "The exchange with a device is longer",

@@ -6,6 +6,7 @@
  * those whose loss users would notice.
  */
 import type { CacheBudget } from "./cache-budget.ts";
+import { clearTimeout, setTimeout } from "../time/background.ts";
 import { performance } from "../time/performance.ts";
 
 export interface CacheOptions<Key, Value> {
@@ -13,6 +14,8 @@ export interface CacheOptions<Key, Value> {
   readonly sizeMax: number;
   /** An entry expires this long after its last `set` or `get`. It is removed at the cache's next use, without a timer. */
   readonly lifetimeMs?: number;
+  /** A timer also removes the expired entries of a cache that is not used any more, at most one lifetime late. */
+  readonly hasTimer?: boolean;
   /** Called when an entry has left for any reason, including its replacement. It must not use the cache. */
   readonly onRemoved?: (key: Key, value: Value) => void;
 }
@@ -30,6 +33,8 @@ interface Entry<Key, Value> {
 export class Cache<Key, Value> {
   readonly #sizeMax: number;
   readonly #lifetimeMs: number | undefined;
+  readonly #hasTimer: boolean;
+  #timer: NodeJS.Timeout | undefined;
   readonly #onRemoved: CacheOptions<Key, Value>["onRemoved"];
   readonly #budget: CacheBudget | undefined;
   readonly #entries = new Map<Key, Entry<Key, Value>>();
@@ -38,9 +43,10 @@ export class Cache<Key, Value> {
   #size = 0;
   #isClosed = false;
 
-  constructor({ sizeMax, lifetimeMs, onRemoved }: CacheOptions<Key, Value>, budget?: CacheBudget) {
+  constructor({ sizeMax, lifetimeMs, hasTimer = false, onRemoved }: CacheOptions<Key, Value>, budget?: CacheBudget) {
     this.#sizeMax = sizeMax;
     this.#lifetimeMs = lifetimeMs;
+    this.#hasTimer = hasTimer;
     this.#onRemoved = onRemoved;
     this.#budget = budget;
   }
@@ -83,6 +89,7 @@ export class Cache<Key, Value> {
     this.#resize(size);
     while (this.#size > this.#sizeMax) this.evictOldest();
     this.#budget?.trim();
+    if (this.#hasTimer && this.#timer === undefined) this.#planExpiry();
     return this.#newest === entry;
   }
 
@@ -114,6 +121,7 @@ export class Cache<Key, Value> {
   /** Empties the cache permanently, because work that is still under way may try to add to it. */
   close(): void {
     this.#isClosed = true;
+    clearTimeout(this.#timer);
     this.clear();
   }
 
@@ -133,6 +141,15 @@ export class Cache<Key, Value> {
     if (this.#lifetimeMs === undefined || this.#oldest === undefined) return;
     const nowMs = performance.now();
     while (this.#oldest !== undefined && this.#oldest.expiresAtMs <= nowMs) this.delete(this.#oldest.key);
+  }
+
+  #planExpiry(): void {
+    const expire = (): void => {
+      this.#timer = undefined;
+      this.#expire();
+      if (this.#oldest !== undefined) this.#planExpiry();
+    };
+    this.#timer = setTimeout(expire, this.#lifetimeMs ?? 0).unref();
   }
 
   #append(entry: Entry<Key, Value>): void {

@@ -49,6 +49,11 @@ export interface Counters {
   projectionMsTotal: number;
   /** Changed documents that the query index had to decode in full, because they were not in its cache. */
   projectionCacheMisses?: number;
+  /** The polls and comparisons that are waiting for the main thread. This is a gauge. */
+  devicesWaiting?: number;
+  /** Their waits for a turn that have ended, and the total duration of those. */
+  deviceTurns?: number;
+  deviceDelayMsTotal?: number;
   /** Event loop delay over the last window. These three are gauges. */
   loopDelayP50Ms: number;
   loopDelayP99Ms: number;
@@ -88,6 +93,9 @@ export function createCounters(): Counters {
     projectedDocuments: 0,
     projectionMsTotal: 0,
     projectionCacheMisses: 0,
+    devicesWaiting: 0,
+    deviceTurns: 0,
+    deviceDelayMsTotal: 0,
     loopDelayP50Ms: 0,
     loopDelayP99Ms: 0,
     loopDelayMaxMs: 0,

@@ -9,7 +9,7 @@ import type { Cache } from "../../base/caches/cache.ts";
 import type { SpaceCaches } from "../../base/caches/space-caches.ts";
 import type { PeerConflicts } from "../conflicts/peer-conflicts.ts";
 
-type Viewer = Parameters<PeerConflicts["counts"]>[1];
+export type Viewer = Parameters<PeerConflicts["counts"]>[1];
 
 interface Counted {
   readonly counts: ReadonlyMap<string, number>;

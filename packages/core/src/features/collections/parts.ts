@@ -10,6 +10,9 @@ import type { StaleEditsPort } from "../../sessions/hand-over.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import type { ConflictCounts } from "./conflict-counts.ts";
 import type { LargeCollections } from "./large-collections.ts";
+import type { Listings } from "./pull/listings.ts";
+import type { SelectionWatches } from "./pull/selection-watch.ts";
+import type { ServedRecords } from "./served-records.ts";
 
 export interface CollectionParts {
   readonly store: SqliteStore;
@@ -18,6 +21,9 @@ export interface CollectionParts {
   readonly tasks: TaskRunner;
   readonly counts: ConflictCounts;
   readonly large: LargeCollections;
+  readonly served: ServedRecords;
+  readonly listings: Listings;
+  readonly watches: SelectionWatches;
   readonly reader: DocumentReader;
   readonly writer: Writer;
   readonly conflicts: PeerConflicts;

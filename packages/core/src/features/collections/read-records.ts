@@ -1,83 +1,84 @@
-/** Reads the documents under a prefix for a device. The peer keeps nothing about the device between requests. */
-import { hash } from "node:crypto";
-import { DIGEST_LENGTH, PULL_RECORDS, RECORD_BATCH_BYTES, RECORD_INLINE_BYTES_MAX } from "@yarrow/client/wire";
+/** Reads and encodes records for a device. The peer keeps nothing about the device between requests. */
+import { PULL_RECORDS, RECORD_BATCH_BYTES, RECORD_INLINE_BYTES_MAX } from "@yarrow/client/wire";
 import { RECORD_DIRECT_BYTES_MAX, RECORD_WHOLE_BYTES_MAX } from "@yarrow/client/wire";
 import type { Known, PeerRecord } from "@yarrow/client/wire";
-import { encodeCopy, encodeDeleteSet, listVisible } from "@yarrow/replica";
-import type { DocumentRow, DocumentsQuery } from "@yarrow/replica";
+import { encodeCopy, encodeDeleteSet } from "@yarrow/replica";
+import type { DocumentRow } from "@yarrow/replica";
 import { encodeSmallCopy } from "@yarrow/replica/content";
-import { nextTurn } from "../../base/time/background.ts";
+import { messageOf } from "../../base/errors/error-message.ts";
+import type { LogLine } from "../../base/monitoring/log.ts";
 import { lostError, readDocument, readSmall, storedBytes } from "../../documents/reader.ts";
 import type { LivingDocument } from "../../documents/reader.ts";
 import { covers, differenceFrom, extentOf, extentOfKnown, rememberServed, toBase64 } from "./known-states.ts";
 import type { Extent } from "./known-states.ts";
 import type { CollectionParts } from "./parts.ts";
 import { followedFields } from "./plain-edit.ts";
+import { digestOf } from "./record-digest.ts";
 import type { TASKS } from "./record-tasks.ts";
 
 /** How large records are sent: not at all, or as the difference from what the device has of each name. */
 export type Shortening = "announce" | ReadonlyMap<string, Known | undefined> | undefined;
 
-export function digestOf({ name, incarnation, fingerprint }: DocumentRow): string {
-  return hash("sha256", `${incarnation} ${toBase64(fingerprint)} ${name}`, "base64url").slice(0, DIGEST_LENGTH);
-}
-
-/** Lists the names with a prefix. Edits get a turn between the pages. */
-export async function* listRows(
-  { store, synced }: CollectionParts,
-  prefix: string,
-  include: DocumentsQuery["include"],
-): AsyncGenerator<DocumentRow[]> {
-  for (let after = ""; ; await nextTurn()) {
-    await synced();
-    const rows = listVisible(store, { prefix, after, limit: PULL_RECORDS, include });
-    yield rows;
-    if (rows.length < PULL_RECORDS) return;
-    after = rows.at(-1)!.name;
-  }
+export interface ReadingOptions {
+  readonly log: (line: LogLine) => void;
+  /** Called between the batches. */
+  readonly pause: () => Promise<void>;
 }
 
 /**
  * Yields the present state of the names in batches, at least one. A document that cannot be read must not stop the
- * others, so it is passed to `failed`. Its repair is a change, and so reaches the device. A caller that has read a
- * row in this turn of the event loop may give it in place of the name.
+ * others, so it is logged and left out. Its repair is a change, and so reaches the device.
  */
 export async function* readRecords(
   parts: CollectionParts,
-  sources: Iterable<string | DocumentRow>,
+  names: Iterable<string>,
   shortening: Shortening,
-  failed: (name: string, error: unknown) => void,
+  { log, pause }: ReadingOptions,
 ): AsyncGenerator<PeerRecord[]> {
   let batch: PeerRecord[] = [];
   let bytes = 0;
-  let hasWaited = false;
-  for (const source of sources) {
+  for (const name of names) {
     if (batch.length >= PULL_RECORDS || bytes >= RECORD_BATCH_BYTES) {
       yield batch;
-      [batch, bytes, hasWaited] = [[], 0, true];
-      await nextTurn();
+      batch = [];
+      bytes = 0;
+      await pause();
     }
-    const name = typeof source === "string" ? source : source.name;
-    const listed = typeof source === "string" || hasWaited ? undefined : source;
-    if (listed === undefined) await parts.synced();
-    let record: PeerRecord | undefined;
     try {
-      const known =
-        shortening === "announce" ? undefined : extentOfKnown(parts.store.caches, name, shortening?.get(name));
-      record = readAtOnce(parts, listed ?? parts.store.readDocument(name), shortening, known);
-      hasWaited ||= record === undefined;
-      record ??= await readInFull(parts, name, shortening, known);
+      const read = (): Promise<PeerRecord | undefined> => readRecord(parts, name, shortening);
+      const record = await parts.served.get(name, formOf(name, shortening), read, contentLength);
+      if (record === undefined) continue;
+      batch.push(record);
+      bytes += contentLength(record);
     } catch (error) {
-      failed(name, error);
+      const message = "left a document out of a collection, because it cannot be read";
+      log({ level: "warn", message, fields: { name, error: messageOf(error) } });
     }
-    if (record !== undefined) batch.push(record);
-    bytes += record === undefined ? 0 : contentLength(record);
   }
   yield batch;
 }
 
 export function contentLength({ state, difference }: PeerRecord): number {
   return (state ?? difference ?? "").length;
+}
+
+/** Devices share a record only if they have described their own state of it in the same way. */
+function formOf(name: string, shortening: Shortening): string {
+  if (shortening === "announce") return shortening;
+  const known = shortening?.get(name);
+  return known === undefined ? "whole" : JSON.stringify(known);
+}
+
+async function readRecord(
+  parts: CollectionParts,
+  name: string,
+  shortening: Shortening,
+): Promise<PeerRecord | undefined> {
+  await parts.synced();
+  const known = shortening === "announce" ? undefined : extentOfKnown(parts.store.caches, name, shortening?.get(name));
+  return (
+    readAtOnce(parts, parts.store.readDocument(name), shortening, known) ?? readInFull(parts, name, shortening, known)
+  );
 }
 
 /** Undefined if the record must be read in full. */

@@ -17,7 +17,7 @@ import type { DocumentId, DocumentRow, ReadableContent } from "@yarrow/replica";
 import { budgetOf } from "../../base/memory/memory-budget.ts";
 import { readDocument, storedBytes, unlessDamaged } from "../../documents/reader.ts";
 import { ServedNames } from "../../scopes/served-names.ts";
-import { formatCursor, parseCursor } from "../../documents/change-feed.ts";
+import { formatCursor, parseCursor } from "../../documents/feed/cursors.ts";
 import type { OpenDocument, OpenDocuments } from "./open-documents.ts";
 import type { Outcome, PassPlanner, Plan } from "./pass-planner.ts";
 import type { ProjectionError, ProjectionPosition, ProjectionTable } from "./projection-table.ts";

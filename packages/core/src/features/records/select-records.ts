@@ -4,7 +4,6 @@ import type { Condition } from "@yarrow/content/where";
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import { listVisible } from "@yarrow/replica";
 import type { QueryOptions } from "../../api/query.ts";
-import { nextTurn } from "../../base/time/background.ts";
 import { QUERY_TIMEOUT_MAX_MS } from "../query/query-limits.ts";
 import { findPage } from "./find-records.ts";
 import { RECORDS_PAGE_MAX, TURN_RECORDS_MAX, TURN_RECORD_BYTES } from "./limits.ts";
@@ -19,6 +18,14 @@ interface Selection {
   readonly signal: AbortSignal;
 }
 
+/** How a selection shares the peer with others. */
+export interface Pacing {
+  /** Called before each piece of work on the main thread. */
+  readonly pause: () => Promise<void>;
+  /** Runs a query when the queue of queries has space for it. */
+  readonly admit: <T>(query: () => Promise<T>) => Promise<T>;
+}
+
 /** A device must get its records even then, so the store answers in place of the query projection. */
 const UNAVAILABLE = new Set([
   "YARROW_QUERY_OFF",
@@ -28,7 +35,12 @@ const UNAVAILABLE = new Set([
 ]);
 
 /** Resolves to the names that match. It stops once there are more than `limit`. */
-export async function selectNames(parts: ListParts, selection: Selection, limit: number): Promise<string[]> {
+export async function selectNames(
+  parts: ListParts,
+  selection: Selection,
+  limit: number,
+  pacing: Pacing,
+): Promise<string[]> {
   const { prefix, conditions, user, signal } = selection;
   const names: string[] = [];
   let after: string | null = "";
@@ -36,10 +48,12 @@ export async function selectNames(parts: ListParts, selection: Selection, limit:
   while (after !== null && names.length <= limit) {
     try {
       const request = { prefix, conditions, after, limit: RECORDS_PAGE_MAX, options, user };
-      const page = JSON.parse(await findPage(parts, request)) as Page<unknown>;
+      const text = await pacing.admit(() => findPage(parts, request));
+      await pacing.pause();
+      const page = JSON.parse(text) as Page<unknown>;
       names.push(...page.records.map(({ name }) => name));
       // A record that is only too large must fail the selection, and not be missing from it.
-      names.push(...(await filterNames(parts, selection, page.unreadable ?? [])));
+      names.push(...(await filterNames(parts, selection, page.unreadable ?? [], pacing)));
       after = page.next;
     } catch (error) {
       if (!(error instanceof YarrowError) || !UNAVAILABLE.has(error.code)) throw error;
@@ -49,13 +63,13 @@ export async function selectNames(parts: ListParts, selection: Selection, limit:
     }
   }
   while (after !== null && names.length <= limit) {
-    await nextTurn();
+    await pacing.pause();
     await parts.synced();
     signal.throwIfAborted();
     // Deleted records count too, or SQLite would pass over any number of them in one turn.
     const rows = listVisible(parts.store, { prefix, after, limit: TURN_RECORDS_MAX, include: "all" });
     const served = rows.filter((row) => isAlive(row.incarnation) && parts.names.has(row.name)).map(({ name }) => name);
-    names.push(...(await filterNames(parts, selection, served)));
+    names.push(...(await filterNames(parts, selection, served, pacing)));
     after = rows.at(-1)?.name ?? null;
   }
   return names;
@@ -66,6 +80,7 @@ async function filterNames(
   { store, show, synced }: ListParts,
   { conditions, signal }: Pick<Selection, "conditions" | "signal">,
   names: Iterable<string>,
+  pacing: Pacing,
 ): Promise<string[]> {
   const matches = matcherOf(conditions);
   const found: string[] = [];
@@ -73,7 +88,7 @@ async function filterNames(
   for (const name of names) {
     if (++records > TURN_RECORDS_MAX || bytes >= TURN_RECORD_BYTES) {
       [records, bytes] = [0, 0];
-      await nextTurn();
+      await pacing.pause();
     }
     await synced();
     signal.throwIfAborted();

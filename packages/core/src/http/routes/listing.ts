@@ -10,7 +10,10 @@ import {
   DOCUMENTS_PAGE,
   DOCUMENTS_PAGE_MAX,
 } from "../../base/limits.ts";
-import { CURSOR } from "../../documents/change-feed.ts";
+import type { LoggedChange } from "../../documents/feed/change-feed.ts";
+import { CURSOR } from "../../documents/feed/cursors.ts";
+import { pollChanges } from "../../documents/feed/poll-changes.ts";
+import { Turns } from "../../documents/feed/turns.ts";
 import { isEncrypted } from "../prefix-cursors.ts";
 import { flag, hostRoute, list, prefixScope, route, text, whole } from "../route.ts";
 import type { HostSources, RouteContext, Sources } from "../route.ts";
@@ -58,6 +61,9 @@ type PollContext = RouteContext<z.output<z.ZodObject<typeof polling>>, undefined
 
 type ListContext = RouteContext<{ readonly prefix?: string | undefined }, undefined, HostSources>;
 
+/** The line that all lists get for a row of the log. It lives as long as the feed keeps that row. */
+const listLines = new WeakMap<LoggedChange["row"], z.infer<typeof change>>();
+
 export const listingRoutes = {
   "GET /documents": hostRoute({
     summary: "List documents by name, one page at a time",
@@ -93,20 +99,24 @@ export const listingRoutes = {
     query: polling,
     result: z.union([change, end]),
     kind: "lines",
-    handle: pollChanges,
+    handle: changeLines,
   }),
 };
 
-async function* pollChanges(context: PollContext): AsyncGenerator<z.infer<typeof change> | z.infer<typeof end>> {
-  const { feed, cursors, caller, query, signal } = context;
+async function* changeLines(context: PollContext): AsyncGenerator<z.infer<typeof change> | z.infer<typeof end>> {
+  const { feed, devices, cursors, caller, query, signal } = context;
   const { prefix = "", updates = true, limit = ADMIN_CHANGES, waitMs = ADMIN_WAIT_MS } = query;
   const isLimited = caller.user !== undefined && prefix !== "";
   try {
     const since = await startOf(context, isLimited);
-    for await (const line of feed.poll({ since, prefix, updates, limit, waitMs, signal })) {
-      const cursor = isLimited ? cursors.encrypt(line.cursor) : line.cursor;
-      yield "name" in line ? { ...lineOf(line, updates), cursor } : { cursor };
-    }
+    const reader = feed.reader(prefix, since);
+    const turns = new Turns(devices, { prefix, user: caller.user }, signal);
+    const isList = isLimited && !updates;
+    for await (const logged of pollChanges(feed, reader, turns, { updates, limit, waitMs, isList, signal }))
+      yield isList ? listLineOf(context, logged) : lineFor(context, logged, updates, isLimited);
+    // This one is always encrypted afresh, because an equal cursor would show that no other tenant has written.
+    const cursor = feed.cursor(reader.after);
+    yield { cursor: isLimited ? cursors.encrypt(cursor) : cursor };
   } catch (error) {
     if (!isLimited || !(error instanceof YarrowError) || error.code !== "YARROW_CURSOR_LOST") throw error;
     // The original message contains positions in the peer's log.
@@ -119,7 +129,7 @@ async function* pollChanges(context: PollContext): AsyncGenerator<z.infer<typeof
 /** Errors: YARROW_CURSOR_LOST. */
 async function checkCursor(context: ListContext & Sources, since: string): Promise<void> {
   const query = { since, prefix: context.query.prefix, updates: false, limit: 1, waitMs: 0 };
-  for await (const _ of pollChanges({ ...context, query })) return;
+  for await (const _ of changeLines({ ...context, query })) return;
 }
 
 /** A list across the spaces of a host has none. */
@@ -137,6 +147,21 @@ async function startOf(
   // Plain cursors can be made up, and trying them would reveal the length of the log.
   if (isLimited && CURSOR.test(since)) await demand("read", { name: undefined });
   return since;
+}
+
+function listLineOf(context: PollContext, logged: LoggedChange): z.infer<typeof change> {
+  if (!listLines.has(logged.row)) listLines.set(logged.row, lineFor(context, logged, false, true));
+  return listLines.get(logged.row)!;
+}
+
+function lineFor(
+  { feed, cursors }: PollContext,
+  logged: LoggedChange,
+  withUpdates: boolean,
+  isLimited: boolean,
+): z.infer<typeof change> {
+  const line = lineOf(feed.changeOf(logged), withUpdates);
+  return isLimited ? { ...line, cursor: cursors.encrypt(line.cursor) } : line;
 }
 
 /** Converts a change to JSON, with updates in Base64. */

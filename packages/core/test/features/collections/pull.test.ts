@@ -1,7 +1,8 @@
 /** What a peer reads and sends for the requests of devices. */
 import { expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
-import { ChangeFeed } from "../../../src/documents/change-feed.ts";
+import { LongPoll } from "../../../src/documents/feed/long-poll.ts";
+import { SelectionSet } from "../../../src/features/collections/pull/selection-set.ts";
 import { SqliteStore } from "../../../src/store/sqlite-store.ts";
 import { startPeer, temporaryFolder } from "../../peers.ts";
 import { ask } from "../../spaces/hosts.ts";
@@ -45,7 +46,7 @@ it("[COL29] reads a changed record once for all waiting selections, and answers 
   const data = temporaryFolder();
   const peer = await startPeer({ data });
   const since = [(await pull(data, {})).cursor];
-  const [polls, reads] = [vi.spyOn(ChangeFeed.prototype, "pollNames"), vi.spyOn(SqliteStore.prototype, "readLog")];
+  const [polls, reads] = [vi.spyOn(SelectionSet.prototype, "add"), vi.spyOn(SqliteStore.prototype, "readLog")];
   onTestFinished(() => void vi.restoreAllMocks());
   const devices = Array.from({ length: 12 }, (_, n) => pull(data, { since, where: { n } }));
   await expect.poll(() => polls).toHaveBeenCalledTimes(devices.length);
@@ -71,14 +72,12 @@ it("[COL29] does not call a record outside that has entered the selection while 
   const peer = await startPeer({ data });
   const since = [(await pull(data, {})).cursor];
   await peer.writeRecords(numbered("a/", 2));
-  const { pollNames } = ChangeFeed.prototype;
+  const { until } = LongPoll.prototype;
   onTestFinished(() => void vi.restoreAllMocks());
-  vi.spyOn(ChangeFeed.prototype, "pollNames")
-    .mockImplementationOnce(pollNames)
-    .mockImplementationOnce(async function (...poll) {
-      await peer.writeRecords(recordsOf({ "a/0001": { n: 7 } }));
-      return pollNames.apply(this, poll);
-    });
+  vi.spyOn(LongPoll.prototype, "until").mockImplementationOnce(async function (...events) {
+    await peer.writeRecords(recordsOf({ "a/0001": { n: 7 } }));
+    return until.apply(this, events);
+  });
   expect(await pull(data, { since, where: { n: 7 } })).toMatchObject({
     records: [{ name: "a/0001" }],
     outside: ["a/0000"],

@@ -2,6 +2,7 @@
 import { YarrowError } from "@yarrow/protocol";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { createCounters } from "../../../src/base/monitoring/counters.ts";
+import { nextTurn } from "../../../src/base/time/background.ts";
 import { Scheduler } from "../../../src/base/time/scheduler.ts";
 import { checkWhere } from "../../../src/features/query/check-where.ts";
 import { Queries } from "../../../src/features/query/queries.ts";
@@ -25,7 +26,8 @@ it("[QRY33] a selection repeats a query that timed out, and only then reads the 
   const queries = new Queries({ ...parts, ...services, folder, peer, indexes: [] });
   onTestFinished(() => queries.close(new Error("closed")));
   const selection = { prefix: "a/", conditions: checkWhere({ shelf: 7 }), signal: new AbortController().signal };
-  const select = () => selectNames({ ...parts, queries }, selection, COUNT);
+  const pacing = { pause: nextTurn, admit: (query) => query() };
+  const select = () => selectNames({ ...parts, queries }, selection, COUNT, pacing);
   const timeout = new YarrowError("YARROW_QUERY_TIMEOUT", "the query took too long");
   const reads = vi.spyOn(parts.store, "readLog");
 

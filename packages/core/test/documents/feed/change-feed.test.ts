@@ -2,9 +2,9 @@ import { MemoryStore } from "@yarrow/replica/memory";
 import type { LogSegment } from "@yarrow/replica";
 import type { DocumentKey, PeerId } from "@yarrow/protocol";
 import { describe, expect, it } from "vitest";
-import { ChangeFeed } from "../../src/documents/change-feed.ts";
-import { FEED_PAGE_ROWS } from "../../src/base/limits.ts";
-import type { Change } from "../../src/api/documents.ts";
+import { ChangeFeed } from "../../../src/documents/feed/change-feed.ts";
+import { FEED_PAGE_ROWS } from "../../../src/base/limits.ts";
+import type { Change } from "../../../src/api/documents.ts";
 
 const EPOCHS = ["a".repeat(16), "b".repeat(16)] as const;
 

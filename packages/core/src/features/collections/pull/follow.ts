@@ -1,0 +1,140 @@
+/** A device's long poll for the changes after its cursor. */
+import { OUTSIDE_PAUSE_MS, PULL_CHANGES } from "@yarrow/client/wire";
+import type { PullLine } from "@yarrow/client/wire";
+import { whenElapsed } from "../../../base/concurrency/waits.ts";
+import type { Wait } from "../../../base/concurrency/waits.ts";
+import type { FeedReader } from "../../../documents/feed/change-feed.ts";
+import { LongPoll } from "../../../documents/feed/long-poll.ts";
+import { changedNames, resume } from "./changed-names.ts";
+import type { ChangedNames } from "./changed-names.ts";
+import { untilSettled, withHeartbeat } from "./heartbeat.ts";
+import type { Follow, PullContext } from "./pull-request.ts";
+import { valueOf } from "./record-values.ts";
+import { Selection } from "./selection.ts";
+import { recordsFor } from "./send-records.ts";
+
+/** How often a selection that is `gathering` waits for further changes. */
+const GATHERINGS_MAX = 10;
+
+/** One poll while it waits. */
+interface Following {
+  readonly context: PullContext;
+  readonly reader: FeedReader;
+  readonly poll: LongPoll;
+  /** Wakes when the conflict counts differ from the device's. */
+  readonly whenCounted: Wait;
+  hasNewCounts: boolean;
+  /** Why the last read of the feed ended. */
+  stop: ChangedNames["stop"];
+}
+
+export async function* follow(context: PullContext, request: Follow): AsyncGenerator<PullLine> {
+  const { collections, feed, cursors, prefix, caller } = context;
+  const { reader, replaces } = resume(context, request.since);
+  collections.large.note(prefix, request.conditions);
+  const selection = request.conditions.length > 0 ? new Selection(reader, request) : undefined;
+  const following = startFollowing(context, request, reader);
+  const finding = (selection ? followSelection(following, selection) : followPrefix(following)).finally(() =>
+    following.poll.close(),
+  );
+  // A device expects silence only for as long as it has asked the peer to wait.
+  const sent = request.waitMs === 0 ? yield* untilSettled(finding) : await finding;
+  if (sent.length > 0) yield* withHeartbeat(recordLines(context, request, sent));
+  const { outside, ended, filter } = selection ?? {};
+  yield {
+    records: [],
+    ...(outside?.size && { outside: [...outside] }),
+    ...(ended?.size && { ended: [...ended].map(([name, incarnation]) => ({ name, incarnation })) }),
+    // The device must not conclude from a partial answer that the peer lacks something.
+    ...(following.stop === "late" && { completeMs: undefined }),
+    cursor: cursors.encrypt(feed.cursor(reader.after)),
+    replaces,
+    conflicts: filter
+      ? collections.counts.changesFor(request.counted, prefix, caller, { holds: (name) => filter.has(name), sent })
+      : changedCounts(context, request),
+  };
+}
+
+function startFollowing(context: PullContext, { counted, waitMs }: Follow, reader: FeedReader): Following {
+  const { collections, prefix, caller, turns } = context;
+  const whenCounted: Wait = (wake) => {
+    if (counted === undefined) return () => undefined;
+    return collections.counts.watch(counted, prefix, caller, () => {
+      following.hasNewCounts = true;
+      wake();
+    });
+  };
+  const poll = new LongPoll(turns, waitMs);
+  const following: Following = { context, reader, poll, whenCounted, hasNewCounts: false, stop: "end-of-log" };
+  return following;
+}
+
+/** Resolves to the changed names. */
+async function followPrefix(following: Following): Promise<string[]> {
+  const { context, reader, poll, whenCounted } = following;
+  for (;;) {
+    const isDue = following.hasNewCounts || (await poll.hasChange(context.feed, reader));
+    if (!isDue && !poll.isLate) {
+      await poll.until(context.feed.whenChanged(reader), whenCounted);
+      continue;
+    }
+    await poll.turn();
+    const { names, end } = await readNames(following);
+    reader.after = end;
+    if (names.size > 0 || following.hasNewCounts || poll.isLate) return [...names.keys()];
+  }
+}
+
+/** Resolves to the changed names that match. */
+async function followSelection(following: Following, selection: Selection): Promise<string[]> {
+  const { context, poll, whenCounted } = following;
+  const whenNews = context.collections.watches.whenNews(context, selection);
+  const isDue = (): boolean => selection.news === "due" || following.hasNewCounts || poll.isLate;
+  await examineBacklog(following, selection);
+  while (selection.news === "none" && !isDue()) {
+    if (following.stop === "end-of-log") await poll.until(whenNews, whenCounted);
+    if (selection.news === "none") await examineBacklog(following, selection);
+  }
+  for (let left = GATHERINGS_MAX; left > 0 && !isDue(); left--) {
+    await examineBacklog(following, selection);
+    const { examined } = selection;
+    if (!isDue()) await poll.until(whenNews, whenCounted, whenElapsed(OUTSIDE_PAUSE_MS));
+    if (selection.examined === examined) break;
+  }
+  await poll.turn();
+  // The changes that have arrived meanwhile travel with the same answer.
+  const hasCapacity = selection.matching.size + selection.outside.size < PULL_CHANGES;
+  if (following.stop === "end-of-log" && hasCapacity) await examineBacklog(following, selection);
+  return [...selection.matching];
+}
+
+/** Examines the changes that the poll has not seen, apart from the watch. Most of their values are in memory. */
+async function examineBacklog(following: Following, selection: Selection): Promise<void> {
+  const { context, reader, poll } = following;
+  const { names, end } = await readNames(following);
+  for (const [name, { first }] of names) {
+    reader.after = first - 1;
+    if (context.turns.isOver && !(await poll.mayContinue())) {
+      following.stop = "late";
+      return;
+    }
+    selection.examine(name, await valueOf(context, name));
+  }
+  reader.after = end;
+}
+
+async function readNames(following: Following): Promise<ChangedNames> {
+  const changed = await changedNames(following.context.feed, following.reader, () => following.poll.mayContinue());
+  following.stop = changed.stop;
+  return changed;
+}
+
+async function* recordLines(context: PullContext, { announces }: Follow, names: string[]): AsyncGenerator<PullLine> {
+  for await (const records of recordsFor(context, names, announces ? "announce" : undefined))
+    if (records.length > 0) yield { records };
+}
+
+function changedCounts({ collections, prefix, caller }: PullContext, { counted }: Follow): PullLine["conflicts"] {
+  // A client of 0.4.0 sends no tag, and would get all counts with every poll.
+  return counted === undefined ? undefined : collections.counts.changesSince(counted, prefix, caller);
+}

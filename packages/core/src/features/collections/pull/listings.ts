@@ -1,0 +1,102 @@
+/**
+ * Lists the names and digests of a collection, once for all the devices that are waiting to compare it. The right to a
+ * prefix covers all its records, so a listing does not depend on the user.
+ */
+import { DELETED_RECORDS_MAX, RECORDS_MAX } from "@yarrow/client/wire";
+import { isAlive } from "@yarrow/protocol";
+import type { DocumentRow } from "@yarrow/replica";
+import { KeyedSlots } from "../../../base/concurrency/keyed-slots.ts";
+import { Turns } from "../../../documents/feed/turns.ts";
+import { selectNames } from "../../records/select-records.ts";
+import { listRows, readRows } from "../list-rows.ts";
+import { digestOf } from "../record-digest.ts";
+import type { Compare, PullContext } from "./pull-request.ts";
+import { SharedRuns } from "./shared-runs.ts";
+
+export interface Listing {
+  /** Taken first, so that the feed repeats every change that happens during the comparison. */
+  readonly cursor: string;
+  /** The records that exist and match. The count stops beyond the limit, and the rest of the listing is then void. */
+  readonly living: number;
+  readonly names: readonly string[];
+  /** In the order of the names. */
+  readonly digests: readonly string[];
+  /** Whether the prefix has so many deleted names that the listing ends early. */
+  readonly isCut: boolean;
+}
+
+/** The most names in a listing. */
+const LISTED_NAMES_MAX = RECORDS_MAX + DELETED_RECORDS_MAX;
+/**
+ * The queries that selections have in the queue of queries at once. The total leaves half of that queue to searches, and
+ * the others keep one user or one prefix from taking the total.
+ */
+const SELECTION_QUERIES_MAX = { total: 32, ofPrefix: 8, ofUser: 2 };
+
+export class Listings {
+  readonly #runs = new SharedRuns<Listing>();
+  readonly #total = new KeyedSlots<undefined>(SELECTION_QUERIES_MAX.total);
+  readonly #ofPrefix = new KeyedSlots<string>(SELECTION_QUERIES_MAX.ofPrefix);
+  readonly #ofUser = new KeyedSlots<string>(SELECTION_QUERIES_MAX.ofUser);
+
+  /** The listing begins after this call, so it has every write that was acknowledged before. */
+  async next(context: PullContext, request: Compare): Promise<Listing> {
+    const { prefix, caller, devices } = context;
+    const key = JSON.stringify([prefix, request.conditions, request.hasWhere]);
+    const endWait = devices.beginWait();
+    try {
+      return await this.#runs.join(key, context.signal, async (begin, signal) => {
+        const turns = new Turns(devices, { prefix, user: caller.user, isShared: true }, signal);
+        await turns.next("transfer");
+        await context.collections.synced();
+        begin();
+        const shared = { ...context, signal, turns };
+        return request.conditions.length > 0 ? this.#select(shared, request) : listPrefix(shared, request);
+      });
+    } finally {
+      endWait();
+    }
+  }
+
+  async #select(context: PullContext, { conditions }: Compare): Promise<Listing> {
+    const { collections, records, feed, prefix, caller, signal, turns } = context;
+    const cursor = feed.cursor();
+    const selected = await selectNames(records, { prefix, conditions, user: caller.user, signal }, RECORDS_MAX, {
+      pause: () => turns.next("transfer"),
+      admit: (query) => this.#admit(context, query),
+    });
+    const listing = { cursor, living: selected.length, names: [], digests: [], isCut: false };
+    if (listing.living > RECORDS_MAX) return listing;
+    for await (const rows of readRows(collections, selected, turns)) add(listing, servedOf(context, rows));
+    return listing;
+  }
+
+  #admit<T>({ prefix, caller: { user }, signal }: PullContext, query: () => Promise<T>): Promise<T> {
+    const run = (): Promise<T> => this.#ofPrefix.run(prefix, signal, () => this.#total.run(undefined, signal, query));
+    return user === undefined ? run() : this.#ofUser.run(user, signal, run);
+  }
+}
+
+async function listPrefix(context: PullContext, { hasWhere }: Compare): Promise<Listing> {
+  const { collections, feed, prefix, turns } = context;
+  const listing = { cursor: feed.cursor(), living: 0, names: [], digests: [], isCut: false };
+  for await (const rows of listRows(collections, { prefix, after: "", include: hasWhere ? "alive" : "all" }, turns)) {
+    const served = servedOf(context, rows);
+    listing.living += served.filter(({ incarnation }) => isAlive(incarnation)).length;
+    if (listing.living > RECORDS_MAX) break;
+    listing.isCut ||= listing.names.length >= LISTED_NAMES_MAX;
+    if (!listing.isCut) add(listing, served);
+  }
+  return listing;
+}
+
+function servedOf({ names }: PullContext, rows: readonly DocumentRow[]): DocumentRow[] {
+  return rows.filter(({ name }) => names.has(name));
+}
+
+function add(listing: { names: string[]; digests: string[] }, rows: readonly DocumentRow[]): void {
+  for (const row of rows) {
+    listing.names.push(row.name);
+    listing.digests.push(digestOf(row));
+  }
+}

@@ -1,0 +1,80 @@
+/** The six requests of `POST /changes`, and what answers them. `wire/collection-protocol.ts` of the client has their JSON. */
+import type { CopyQuestion, PullRequest } from "@yarrow/client/wire";
+import type { Condition } from "@yarrow/content/where";
+import type { LogLine } from "../../../base/monitoring/log.ts";
+import type { ChangeFeed } from "../../../documents/feed/change-feed.ts";
+import type { Turns } from "../../../documents/feed/turns.ts";
+import type { WaitingDevices } from "../../../documents/feed/waiting-devices.ts";
+import type { ServedNames } from "../../../scopes/served-names.ts";
+import type { ListParts } from "../../records/list-records.ts";
+import type { Viewer } from "../conflict-counts.ts";
+import type { CollectionParts } from "../parts.ts";
+
+export type Pull = Compare | Follow | Wanted | Remembered | Ends | Copies;
+
+/** Asks for the records whose digests the device lacks. */
+export interface Compare {
+  readonly kind: "compare";
+  /** Concatenated. */
+  readonly digests: string;
+  readonly conditions: readonly Condition[];
+  /** Clients before 0.7.0 send no `where`. They get deleted names too, and know no `tooLarge` line. */
+  readonly hasWhere: boolean;
+  readonly announces: boolean;
+  /** The tag of the device's conflict counts. */
+  readonly counted: string | undefined;
+}
+
+/** Waits for the changes after a cursor. */
+export interface Follow {
+  readonly kind: "follow";
+  readonly since: readonly string[];
+  readonly waitMs: number;
+  readonly conditions: readonly Condition[];
+  /** The device's filter of names. */
+  readonly held: string | undefined;
+  readonly hearsEnds: boolean;
+  readonly announces: boolean;
+  readonly counted: string | undefined;
+}
+
+/** Asks for records by name. */
+export interface Wanted {
+  readonly kind: "wanted";
+  readonly wanted: NonNullable<PullRequest["wanted"]>;
+}
+
+/** Asks under which of these names a document has ended. */
+export interface Remembered {
+  readonly kind: "remembered";
+  readonly names: readonly string[];
+}
+
+/** Asks the same about the names that have changed after a cursor. */
+export interface Ends {
+  readonly kind: "ends";
+  readonly since: readonly string[];
+}
+
+/** Asks which of a device's stored documents and files have ended. Its caller needs no right to the prefix. */
+export interface Copies {
+  readonly kind: "copies";
+  readonly copies: readonly (string | CopyQuestion)[];
+  readonly mayRead: (name: string) => Promise<boolean>;
+}
+
+/** The parts of the peer that answer a request, and the device that has sent it. */
+export interface PullContext {
+  readonly collections: CollectionParts;
+  readonly records: ListParts;
+  readonly feed: ChangeFeed;
+  readonly devices: WaitingDevices;
+  readonly names: ServedNames;
+  readonly cursors: { encrypt(cursor: string): string; decrypt(cursor: string): string };
+  readonly log: (line: LogLine) => void;
+  readonly prefix: string;
+  readonly caller: Viewer;
+  /** Aborted when the device has left, or has lost its access. */
+  readonly signal: AbortSignal;
+  readonly turns: Turns;
+}

@@ -1,0 +1,45 @@
+/** Answers the requests of `POST /changes`, line by line. */
+import type { CopyFates, PullLine } from "@yarrow/client/wire";
+import { clusterTag } from "../../../store/metadata/cluster-tag.ts";
+import { checkCopies } from "./check-copies.ts";
+import { compare } from "./compare.ts";
+import { checkRemembered, listEnds } from "./ended-names.ts";
+import { follow } from "./follow.ts";
+import { withHeartbeat } from "./heartbeat.ts";
+import type { Copies, Pull, PullContext, Wanted } from "./pull-request.ts";
+import { recordsFor } from "./send-records.ts";
+
+export async function* pull(context: PullContext, request: Pull): AsyncGenerator<PullLine & { fates?: CopyFates }> {
+  const { store, replica, clock, synced } = context.collections;
+  if (request.kind === "copies") {
+    yield { records: [], fates: await checkCopies(context, request), cluster: clusterTag(store) };
+    return;
+  }
+  await synced();
+  const cluster = clusterTag(store);
+  const follower = replica.refusal() && true;
+  // It must not be newer than the records, which may lack what arrives while they are sent.
+  const completeMs = replica.completeMs(clock());
+  for await (const line of linesOf(context, request)) yield { completeMs, ...line, cluster, follower };
+}
+
+function linesOf(context: PullContext, request: Exclude<Pull, Copies>): AsyncGenerator<PullLine> {
+  switch (request.kind) {
+    case "compare":
+      return compare(context, request);
+    case "follow":
+      return follow(context, request);
+    case "wanted":
+      return withHeartbeat(readWanted(context, request));
+    case "remembered":
+      return withHeartbeat(checkRemembered(context, request));
+    case "ends":
+      return withHeartbeat(listEnds(context, request));
+  }
+}
+
+async function* readWanted(context: PullContext, { wanted }: Wanted): AsyncGenerator<PullLine> {
+  const known = new Map(wanted.filter(({ name }) => context.names.has(name)).map((one) => [one.name, one.known]));
+  for await (const records of recordsFor(context, known.keys(), known)) yield { records };
+  yield { records: [], cursor: "" };
+}

@@ -1,0 +1,64 @@
+/** The selection of one poll, and what the poll has found for its answer. */
+import { NameFilter, PULL_CHANGES } from "@yarrow/client/wire";
+import { matcherOf } from "@yarrow/content/where";
+import type { Condition } from "@yarrow/content/where";
+import { isAlive } from "@yarrow/protocol";
+import type { FeedReader } from "../../../documents/feed/change-feed.ts";
+import type { Follow } from "./pull-request.ts";
+import type { RecordValue } from "./record-values.ts";
+
+/**
+ * - `due`: the device should be answered.
+ * - `gathering`: it should hear of some names, but would ask again after each commit of an import. These are deletions for a
+ *   device that asks for `ends`, and all changes for one without a filter of names.
+ */
+export type News = "none" | "gathering" | "due";
+
+export class Selection {
+  readonly reader: FeedReader;
+  readonly conditions: readonly Condition[];
+  readonly filter: NameFilter;
+  readonly hearsEnds: boolean;
+  /** The changed names that match. */
+  readonly matching: Set<string> = new Set();
+  /** The other changed names that the device may have. */
+  readonly outside: Set<string> = new Set();
+  /** The incarnations of the other changed names under which a document has ever ended. */
+  readonly ended: Map<string, number> = new Map();
+  /** How many changes it has been told. */
+  examined = 0;
+  readonly #matches: (value: unknown) => boolean;
+  readonly #hasFilter: boolean;
+  #hasDeletion = false;
+
+  constructor(reader: FeedReader, { conditions, held, hearsEnds }: Follow) {
+    this.reader = reader;
+    this.conditions = conditions;
+    this.filter = new NameFilter(held);
+    this.hearsEnds = hearsEnds;
+    this.#matches = matcherOf(conditions);
+    this.#hasFilter = held !== undefined;
+  }
+
+  get news(): News {
+    const isFull = this.outside.size + this.ended.size >= PULL_CHANGES;
+    if (this.matching.size > 0 || (this.outside.size > 0 && this.#hasFilter) || isFull) return "due";
+    return this.outside.size > 0 || this.#hasDeletion ? "gathering" : "none";
+  }
+
+  /** Notes the present state of a changed name. It replaces what an earlier change of that name has noted. */
+  examine(name: string, { incarnation, value }: RecordValue): void {
+    this.examined++;
+    if (this.#matches(value)) {
+      this.matching.add(name);
+      this.outside.delete(name);
+      this.ended.delete(name);
+      return;
+    }
+    this.matching.delete(name);
+    if (this.filter.has(name)) this.outside.add(name);
+    if (!this.hearsEnds || incarnation <= 1) return;
+    this.ended.set(name, incarnation);
+    this.#hasDeletion ||= !isAlive(incarnation);
+  }
+}

@@ -1,0 +1,117 @@
+/** The body of `POST /changes`, and how its fields select one of six requests. */
+import {
+  COPIES_PER_REQUEST_MAX,
+  DELETED_RECORDS_MAX,
+  DIGEST_LENGTH,
+  NAME_FILTER_BYTES_MAX,
+  PULL_CURSORS_MAX,
+  RECORDS_MAX,
+  WANTED_NAMES_MAX,
+} from "@yarrow/client/wire";
+import type { PullRequest } from "@yarrow/client/wire";
+import { checkName } from "@yarrow/replica";
+import { z } from "zod";
+import type { Copies, Pull } from "../../features/collections/pull/pull-request.ts";
+import { checkWhere } from "../../features/query/check-where.ts";
+import { HttpError } from "../error-reply.ts";
+import { jsonBody } from "../route.ts";
+
+/** A device can exceed the limit on records by the changes that it receives before it notices. */
+const PULL_BYTES_MAX = 2 * (RECORDS_MAX + DELETED_RECORDS_MAX) * DIGEST_LENGTH;
+
+export const known = z
+  .strictObject({
+    digest: z.string().length(DIGEST_LENGTH),
+    extent: z
+      .strictObject({ vector: z.string().max(PULL_BYTES_MAX), deletes: z.string().max(PULL_BYTES_MAX) })
+      .describe("Its state vector, and an update with its delete set, in Base64.")
+      .optional(),
+  })
+  .describe("The state of the record that the device has.")
+  .optional();
+
+const copy = z.strictObject({
+  name: z.string(),
+  clients: z.array(z.int().nonnegative()).max(16).describe("Yjs client ids of the copy's document.").optional(),
+  file: z.string().describe("The id, if the copy is a file.").optional(),
+  stamp: z.string().describe("A file's `Yarrow-Stamp`, or the incarnation in which a document last synced.").optional(),
+});
+
+const copyQuestions = z
+  .array(z.union([z.string(), copy]))
+  .max(COPIES_PER_REQUEST_MAX)
+  .describe("With `name`, instead of all other fields: the names or copies of which to report the end.")
+  .optional();
+
+export const pullBody = jsonBody(
+  z.strictObject({
+    since: z
+      .array(z.string())
+      .max(PULL_CURSORS_MAX)
+      .describe("Cursors of earlier responses. The peer uses the first that it has issued.")
+      .optional(),
+    digests: z.string().describe("Without `since`: the digests that the device has, concatenated.").optional(),
+    announce: z.boolean().describe("Leave out the state of large records.").optional(),
+    wanted: z
+      .array(z.strictObject({ name: z.string(), known }))
+      .max(WANTED_NAMES_MAX)
+      .describe("Read only these records.")
+      .optional(),
+    conflicts: z.string().max(DIGEST_LENGTH).describe("The tag of the device's conflict counts.").optional(),
+    where: z
+      .unknown()
+      .describe("Conditions as for `GET /records`. With them, a comparison omits deleted names.")
+      .optional(),
+    held: z
+      .base64()
+      .max(2 * NAME_FILTER_BYTES_MAX)
+      .describe("A Bloom filter of the device's names.")
+      .optional(),
+    ends: z
+      .literal([true, "only"])
+      .describe("With `since`: report `ended`, or nothing else. It implies `announce`.")
+      .optional(),
+    remembered: z.array(z.string()).max(WANTED_NAMES_MAX).describe("Only report `ended` for these names.").optional(),
+    copies: copyQuestions,
+  }),
+  PULL_BYTES_MAX,
+);
+
+/**
+ * Tells the request by its fields, of which `wanted` goes before `remembered`, and that before `since`. It ignores the
+ * fields that the request does not use, except that `where` must be valid. `copies` goes before all, and is left to the route.
+ */
+export function parsePull(body: PullRequest, prefix: string, waitMs: number): Exclude<Pull, Copies> {
+  const { since, wanted, remembered, ends, digests = "", held, where = {}, conflicts: counted } = body;
+  const conditions = checkWhere(where);
+  const announces = body.announce === true || ends !== undefined;
+  if (wanted !== undefined) {
+    checkNames(
+      prefix,
+      wanted.map(({ name }) => name),
+    );
+    return { kind: "wanted", wanted };
+  }
+  if (remembered !== undefined) {
+    checkNames(prefix, remembered);
+    return { kind: "remembered", names: remembered };
+  }
+  if (since === undefined) {
+    if (digests.length % DIGEST_LENGTH !== 0)
+      throw new HttpError(400, `digests must be a multiple of ${DIGEST_LENGTH} characters, not ${digests.length}`);
+    return { kind: "compare", digests, conditions, hasWhere: body.where !== undefined, announces, counted };
+  }
+  if (ends === "only") return { kind: "ends", since };
+  return { kind: "follow", since, waitMs, conditions, held, hearsEnds: ends === true, announces, counted };
+}
+
+export function assertInPrefix(prefix: string, names: readonly string[]): void {
+  const foreign = names.find((name) => !name.startsWith(prefix));
+  if (foreign !== undefined)
+    throw new HttpError(400, `${JSON.stringify(foreign.slice(0, 80))} does not start with the prefix`);
+}
+
+function checkNames(prefix: string, names: readonly string[]): void {
+  assertInPrefix(prefix, names);
+  for (const name of names) checkName(name);
+}
