@@ -5,12 +5,15 @@
  * Every encryption has a random nonce and the same length, so cursors cannot even be compared for equality. The key is
  * derived from the peer's identity key, so cursors survive a restart.
  */
-import { createCipheriv, createDecipheriv, createHash, hkdfSync, randomBytes } from "node:crypto";
+import { createCipheriv, createDecipheriv, createHash, createSecretKey, hkdfSync, randomBytes } from "node:crypto";
+import type { KeyObject } from "node:crypto";
 import { YarrowError } from "@yarrow/protocol";
 
 const MARK = "p_";
 const ALGORITHM = "aes-256-gcm";
 const NONCE_BYTES = 12;
+/** Nonces are drawn together, because a call for random bytes costs far more than copying them. */
+const NONCES_AT_ONCE = 256;
 const TAG_BYTES = 16;
 /** The length of the longest plain cursor. Shorter ones are padded with spaces. */
 const PLAIN_BYTES = 48;
@@ -23,7 +26,9 @@ export function isEncrypted(cursor: string): boolean {
 
 export class CursorCipher {
   readonly #sign: (statement: Uint8Array) => Uint8Array;
-  #key: Buffer | undefined;
+  /** With a `Buffer` as its key, each cipher would throw and catch errors inside Node. */
+  #key: KeyObject | undefined;
+  #unusedNonces: Buffer = Buffer.alloc(0);
 
   /** `sign` signs with the peer's identity key. */
   constructor(sign: (statement: Uint8Array) => Uint8Array) {
@@ -31,7 +36,7 @@ export class CursorCipher {
   }
 
   encrypt(cursor: string): string {
-    const nonce = randomBytes(NONCE_BYTES);
+    const nonce = this.#takeNonce();
     const cipher = createCipheriv(ALGORITHM, this.#secret(), nonce);
     const parts = [nonce, cipher.update(cursor.padEnd(PLAIN_BYTES)), cipher.final(), cipher.getAuthTag()];
     return MARK + Buffer.concat(parts).toString("base64url");
@@ -56,9 +61,18 @@ export class CursorCipher {
     return new Uint8Array(hkdfSync("sha256", this.#secret(), "", purpose, 32));
   }
 
-  #secret(): Buffer {
-    return (this.#key ??= createHash("sha256")
-      .update(this.#sign(Buffer.from(KEY_LABEL)))
-      .digest());
+  #takeNonce(): Buffer {
+    if (this.#unusedNonces.length === 0) this.#unusedNonces = randomBytes(NONCES_AT_ONCE * NONCE_BYTES);
+    const nonce = this.#unusedNonces.subarray(0, NONCE_BYTES);
+    this.#unusedNonces = this.#unusedNonces.subarray(NONCE_BYTES);
+    return nonce;
+  }
+
+  #secret(): KeyObject {
+    if (this.#key === undefined) {
+      const signature = this.#sign(Buffer.from(KEY_LABEL));
+      this.#key = createSecretKey(createHash("sha256").update(signature).digest());
+    }
+    return this.#key;
   }
 }
