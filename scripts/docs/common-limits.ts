@@ -86,6 +86,7 @@ export const COMMON_LIMITS: Readonly<Record<string, readonly (readonly [what: st
     ["Sessions per user", "{USER_SESSIONS_MAX}, or `--user-sessions`"],
     ["New documents per user and hour", "{USER_DOCUMENTS_MAX}, or `--user-documents`"],
     ["Data that a user sends per hour", "{USER_BYTES_MAX}, or `--user-bytes`"],
+    ["Cache of verified tokens", "{VERIFIED_TOKENS_BYTES_MAX}, each until {VERIFIED_TOKEN_IDLE_MS} after its last use"],
     ["Duration of an `authorize` call", "{AUTHORIZE_TIMEOUT_MS}"],
     ["Links to other peers", "{linksMax}"],
     [

@@ -12,6 +12,7 @@ import type { KeySetSource } from "./fetch-key-set.ts";
 import { createIssuer } from "./issuers.ts";
 import type { Issuer, IssuerOptions } from "./issuers.ts";
 import { RemoteKeys } from "./remote-keys.ts";
+import { VerifiedTokens } from "./verified-tokens.ts";
 
 export interface IssuerSetOptions {
   readonly issuers: readonly IssuerOptions[];
@@ -32,6 +33,7 @@ export interface IssuerSetOptions {
 const TICK_MS = 1_000;
 
 export class IssuerSet implements AuthService {
+  readonly tokens = new VerifiedTokens(() => this.#issuers);
   readonly #options: IssuerSetOptions;
   readonly #hosts = new Set<AuthHost>();
   #issuers: readonly Issuer[] = [];
@@ -90,7 +92,10 @@ export class IssuerSet implements AuthService {
 
   #replace(listed: readonly IssuerOptions[]): void {
     const hasChanged = JSON.stringify(listed) !== JSON.stringify(this.#issuers.map(({ options }) => options));
-    if (hasChanged) this.#issuers = this.#build(listed);
+    if (hasChanged) {
+      this.#issuers = this.#build(listed);
+      this.tokens.clear();
+    }
     this.#setReloadFailure(undefined);
     if (hasChanged) this.#recheck("reloaded the token issuers", { files: this.#options.reload?.files });
   }
@@ -127,6 +132,7 @@ export class IssuerSet implements AuthService {
       folder,
       clock,
       authorities: () => [...this.#hosts][0]?.parts.authorities ?? defaultAuthorities(),
+      onChanged: () => this.tokens.clear(),
       onWithdrawn: () => this.#recheck("the identity provider withdrew a signing key", { issuer: source.issuer }),
       onHealth: (keys) => {
         log?.(describeHealth(keys));

@@ -39,6 +39,8 @@ export interface RemoteKeysOptions {
   readonly authorities: () => Authorities;
   /** Called when {@link RemoteKeys.failure} changes. */
   readonly onHealth: (keys: RemoteKeys) => void;
+  /** Called after any change of the set, and before {@link onWithdrawn}. */
+  readonly onChanged: () => void;
   /** Called after a key has been removed from the set or replaced. */
   readonly onWithdrawn: (keys: RemoteKeys) => void;
   /** In ms, from any origin. Default: a monotonic clock. */
@@ -79,6 +81,11 @@ export class RemoteKeys {
     return this.#keys !== undefined && this.#keys.length > 0;
   }
 
+  /** Whether the provider must be tried before the keys are used again (invariant 1). */
+  get isStale(): boolean {
+    return this.#failure === undefined && this.#now() > this.#fetchedAt + STALE_MS;
+  }
+
   /** The number of successful fetches. Read it before verifying a token and pass it to {@link renew}. */
   get fetches(): number {
     return this.#fetches;
@@ -106,8 +113,7 @@ export class RemoteKeys {
 
   /** Finds the key for a token. Throws the errors of `jose` if none matches. */
   readonly find: JWTVerifyGetKey = async (...token) => {
-    const isStale = this.#failure === undefined && this.#now() > this.#fetchedAt + STALE_MS;
-    if (!this.hasKeys || isStale) await this.#fetchOnDemand();
+    if (!this.hasKeys || this.isStale) await this.#fetchOnDemand();
     else void this.refresh();
     const keys = this.#keys;
     if (keys === undefined) throw new Error(`no keys yet: ${this.#failure}`);
@@ -156,6 +162,7 @@ export class RemoteKeys {
     if (!hasChanged) return;
     this.#keys = keys;
     this.#resolver = undefined;
+    this.#options.onChanged();
     if (withdrawn.length === 0) return;
     this.#withdrawnIds = withdrawn.map(({ kid }) => kid);
     this.#options.onWithdrawn(this);

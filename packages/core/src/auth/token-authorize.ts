@@ -15,7 +15,6 @@ import type { IssuerOptions } from "./issuers.ts";
 import { refusingUser } from "./refused-users.ts";
 import { subjectOf } from "./revocation-list.ts";
 import { isRevoking, noteManaged } from "./revoker.ts";
-import { verifyToken } from "./verify-token.ts";
 import type { VerifiedToken } from "./verify-token.ts";
 
 export interface TokenOptions extends IssuerSetOptions {
@@ -49,7 +48,7 @@ export function authorizeByToken(options: TokenOptions): Authorize {
     hostOf(request)?.attach(set);
     if (token === undefined) return { refusal: "a token is required" };
     if (token.length > TOKEN_LENGTH_MAX) return { refusal: `the token has more than ${TOKEN_LENGTH_MAX} characters` };
-    const verified = await verifyToken(token, set.issuers, clock());
+    const verified = await set.tokens.verify(token, clock());
     if ("refusal" in verified) return verified;
     const { claims, issuer } = verified;
     const time = timeProblem(claims);

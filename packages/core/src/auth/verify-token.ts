@@ -62,6 +62,11 @@ export async function verifyToken(
   return refusal;
 }
 
+/** Whether the token's `nbf` lies too far ahead. It is the only check of {@link verifyToken} that depends on the time. */
+export function isPremature({ nbf }: JWTPayload, now: number): boolean {
+  return nbf !== undefined && nbf > Math.floor(now / 1_000) + TOLERANCE_S;
+}
+
 /** Tries each key of an issuer in turn. */
 async function tryIssuer(jose: Jose, token: string, issuer: Issuer, now: number): Promise<VerifiedToken | Failure[]> {
   const expected = {

@@ -22,6 +22,13 @@ export const AUTHORIZE_TIMEOUT_MS = 10_000;
 export const AUTHORIZE_RUNNING_MAX = 100;
 /** Calls of `authorize` that may wait in the queue. Further clients are rejected and may retry. */
 export const AUTHORIZE_WAITING_MAX = 10_000;
+/**
+ * Memory for the tokens whose signatures have been verified, each counted with its length and 256 bytes. It shrinks with
+ * the container's memory limit. Lower: signatures are verified again.
+ */
+export const VERIFIED_TOKENS_BYTES_MAX = 16 * MIB;
+/** How long a verified token is remembered after its last use. It is longer than the longest poll. */
+export const VERIFIED_TOKEN_IDLE_MS = 600_000;
 
 /**
  * Rate limit on failed authentications per address and minute. Beyond it, that address gets HTTP 429 without a token
