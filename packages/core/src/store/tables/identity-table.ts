@@ -22,6 +22,11 @@ const SEALED = new Map([
   ["standings", HIGH_WATER_PATTERN],
 ]);
 
+interface Remembered {
+  clusterId: ClusterId | undefined;
+  boots: readonly BootRow[] | undefined;
+}
+
 export class IdentityTable {
   readonly #connection: Connection;
   readonly #readMeta: Query<[value: string]>;
@@ -35,6 +40,11 @@ export class IdentityTable {
   readonly #trimBoots: Command;
   readonly #clearBoots: Command;
   readonly #forgetOthers: Command;
+  /**
+   * The values that each poll of a device needs. Only a running peer's own connection has it, because other connections
+   * do not learn of writes.
+   */
+  readonly #remembered: Remembered | undefined;
 
   constructor(connection: Connection) {
     this.#connection = connection;
@@ -57,6 +67,8 @@ export class IdentityTable {
       "DELETE FROM meta WHERE key IN ('role', 'standings') OR key GLOB 'neighbour:*'",
     );
     this.#trimBoots = connection.command("DELETE FROM boot WHERE number <= (SELECT max(number) FROM boot) - ?");
+    this.#remembered = connection.metaCopy && { clusterId: undefined, boots: undefined };
+    connection.join({ begun: () => undefined, beforeCommit: () => undefined, rolledBack: () => this.#forget() });
   }
 
   /** Returns the peer's id, generating one on first use. Errors: YARROW_STORE_CORRUPT. */
@@ -76,17 +88,21 @@ export class IdentityTable {
     const minted = mintPeerId();
     this.#writeMeta.run("peer_id", seal(minted));
     this.#clearBoots.run();
+    this.#forget();
     this.#forgetOthers.run();
     return minted;
   }
 
   readClusterId(): ClusterId | undefined {
-    return this.#readSealed("cluster_id", ID_PATTERN) as ClusterId | undefined;
+    const id = this.#remembered?.clusterId ?? (this.#readSealed("cluster_id", ID_PATTERN) as ClusterId | undefined);
+    if (this.#remembered !== undefined) this.#remembered.clusterId = id;
+    return id;
   }
 
   writeClusterId(id: ClusterId): void {
     this.#connection.metaCopy?.outdate();
     this.#writeMeta.run("cluster_id", seal(id));
+    this.#forget();
   }
 
   readRole(): Role | undefined {
@@ -166,10 +182,21 @@ export class IdentityTable {
     this.#connection.metaCopy?.outdate();
     this.#insertBoot.run(row.epoch, row.firstSequence, row.startedMs);
     this.#trimBoots.run(BOOTS_MAX);
+    this.#forget();
   }
 
   listBoots(): BootRow[] {
-    return this.#listBoots.all().map(([epoch, firstSequence, startedMs]) => ({ epoch, firstSequence, startedMs }));
+    const boots =
+      this.#remembered?.boots ??
+      this.#listBoots.all().map(([epoch, firstSequence, startedMs]) => ({ epoch, firstSequence, startedMs }));
+    if (this.#remembered !== undefined) this.#remembered.boots = boots;
+    return [...boots];
+  }
+
+  #forget(): void {
+    if (this.#remembered === undefined) return;
+    this.#remembered.clusterId = undefined;
+    this.#remembered.boots = undefined;
   }
 
   /**
