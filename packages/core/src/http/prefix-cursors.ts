@@ -8,6 +8,7 @@
 import { createCipheriv, createDecipheriv, createHash, createSecretKey, hkdfSync, randomBytes } from "node:crypto";
 import type { KeyObject } from "node:crypto";
 import { YarrowError } from "@yarrow/protocol";
+import { Cache } from "../base/caches/cache.ts";
 
 const MARK = "p_";
 const ALGORITHM = "aes-256-gcm";
@@ -19,6 +20,16 @@ const TAG_BYTES = 16;
 const PLAIN_BYTES = 48;
 /** Ed25519 signatures are deterministic, and this one never leaves the process, so it can serve as a secret. */
 const KEY_LABEL = "yarrow change feed cursor key 1";
+
+/** A device returns with its cursor after 200 ms. One that is later, or has been displaced, is decrypted. */
+const ISSUED_MAX = 4_096;
+const ISSUED_LIFETIME_MS = 5_000;
+
+/** The latest cursors of all peers in this process, because setting up a cipher is a noticeable part of a poll. */
+const issued = new Cache<string, { readonly key: KeyObject; readonly plain: string }>({
+  sizeMax: ISSUED_MAX,
+  lifetimeMs: ISSUED_LIFETIME_MS,
+});
 
 export function isEncrypted(cursor: string): boolean {
   return cursor.startsWith(MARK);
@@ -37,13 +48,21 @@ export class CursorCipher {
 
   encrypt(cursor: string): string {
     const nonce = this.#takeNonce();
-    const cipher = createCipheriv(ALGORITHM, this.#secret(), nonce);
+    const key = this.#secret();
+    const cipher = createCipheriv(ALGORITHM, key, nonce);
     const parts = [nonce, cipher.update(cursor.padEnd(PLAIN_BYTES)), cipher.final(), cipher.getAuthTag()];
-    return MARK + Buffer.concat(parts).toString("base64url");
+    const encrypted = MARK + Buffer.concat(parts).toString("base64url");
+    issued.set(encrypted, { key, plain: cursor });
+    return encrypted;
   }
 
   /** Throws YARROW_CURSOR_LOST unless this peer encrypted the cursor. */
   decrypt(cursor: string): string {
+    const known = issued.peek(cursor);
+    if (known !== undefined && known.key === this.#key) {
+      issued.delete(cursor);
+      return known.plain;
+    }
     const bytes = Buffer.from(cursor.slice(MARK.length), "base64url");
     try {
       const nonce = bytes.subarray(0, NONCE_BYTES);

@@ -14,5 +14,14 @@ it("[TEN2] reads a cursor that 0.12.0 has issued, and derives the same keys", ()
 it("[TEN2] encrypts the same position differently each time", () => {
   const cursors = Array.from({ length: 1_000 }, () => cipher.encrypt("7-1234"));
   expect(new Set(cursors).size).toBe(cursors.length);
-  expect(new Set(cursors.map((cursor) => cipher.decrypt(cursor)))).toEqual(new Set(["7-1234"]));
+  const restarted = new CursorCipher((statement) => statement);
+  for (const reader of [restarted, cipher, cipher])
+    expect(new Set(cursors.map((cursor) => reader.decrypt(cursor)))).toEqual(new Set(["7-1234"]));
+});
+
+it("[TEN2] refuses a cursor that another peer of the process has just issued", () => {
+  const other = new CursorCipher(() => Buffer.from("another identity"));
+  const cursors = [other.encrypt("7-1234"), cipher.encrypt("7-1234")];
+  expect(() => cipher.decrypt(cursors[0])).toThrow("not issued by this peer");
+  expect(() => other.decrypt(cursors[1])).toThrow("not issued by this peer");
 });
