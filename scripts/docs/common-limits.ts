@@ -194,6 +194,7 @@ export const COMMON_LIMITS: Readonly<Record<string, readonly (readonly [what: st
     ["Default rate of a backup (`BACKUP_BYTES_PER_SECOND`)", "{BACKUP_BYTES_PER_SECOND} per second"],
     ["Concurrent backups and restores", "{BACKUPS_AT_ONCE_MAX}; further ones wait"],
     ["Connections of operators", "{CONTROL_CONNECTIONS_MAX} from commands, {ADMIN_CONNECTIONS_MAX} to `--admin`"],
+    ["Further connections to `--admin`", "{ADMIN_REFUSALS_MAX} at a time get 503 with `Retry-After`; others are reset"],
     [
       "One `GET /changes`",
       "{ADMIN_CHANGES_MAX} changes ({ADMIN_CHANGES} by default), a wait of {ADMIN_WAIT_MAX_MS} ({ADMIN_WAIT_MS} by default)",

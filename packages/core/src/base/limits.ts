@@ -299,8 +299,12 @@ export const BACKUPS_AT_ONCE_MAX = 2;
 /** A backup or restore that has run for this long no longer counts, so that it cannot hold up other spaces. */
 export const BACKUP_LONG_MS = 30_000;
 
-/** Concurrent connections to the admin listener. */
+/** Concurrent connections that the admin listener serves. Requests on further ones get 503. */
 export const ADMIN_CONNECTIONS_MAX = 128;
+/** Further connections that the admin listener accepts in order to answer with 503. Beyond that, they are reset. */
+export const ADMIN_REFUSALS_MAX = 1_024;
+/** How long such a connection has to send its request and read the answer. */
+export const ADMIN_REFUSAL_MS = 10_000;
 /** Default and maximum changes in one response of `GET /changes`. */
 export const ADMIN_CHANGES = 1_000;
 export const ADMIN_CHANGES_MAX = 10_000;

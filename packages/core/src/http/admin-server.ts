@@ -7,7 +7,7 @@ import type { IncomingMessage } from "node:http";
 import { bind } from "../base/network/bind.ts";
 import { formatHostPort, isLoopback, parseHostPort } from "../base/network/host-port.ts";
 import type { HostPort } from "../base/network/host-port.ts";
-import { ADMIN_CONNECTIONS_MAX } from "../base/limits.ts";
+import { AdminConnections, answerBusy } from "./admin-connections.ts";
 import { ADMIN_TOKEN_FILE } from "./admin-token.ts";
 import { bearerOf, ConsoleAccess, isEqual } from "./console-access.ts";
 import { CONSOLE_PATH, isConsolePath, serveConsole } from "./console-page.ts";
@@ -43,9 +43,11 @@ export async function startAdminServer(
 ): Promise<AdminServer> {
   const access = new ConsoleAccess(token);
   const guard = new AdminGuard(token, access, isOpen ? "read" : "observe");
+  const connections = new AdminConnections();
   const server = createServer((request, response) => {
     // Documents share an origin with the console, so a browser must never treat one as a script or a page.
     response.setHeader("x-content-type-options", "nosniff");
+    if (!connections.serves(request)) return answerBusy(response);
     void serve(request, response, async (asked, done) => {
       try {
         assertLocal(request);
@@ -56,7 +58,7 @@ export async function startAdminServer(
       return respond(asked, guard, sources, done);
     });
   });
-  server.maxConnections = ADMIN_CONNECTIONS_MAX;
+  server.on("connection", (socket) => connections.add(socket));
   server.on("clientError", unlessProgressing(server, refuseUnreadable));
   const binding = await bind(server, address, " (admin)");
   const close = async (): Promise<void> => {
