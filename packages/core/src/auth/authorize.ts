@@ -72,6 +72,8 @@ const HISTORY_UNAVOIDABLE: Refused = {
 export const SESSION_SUBPROTOCOL = "yarrow.v1";
 
 const ACCESSES: readonly unknown[] = ["read", "write", "manage"] satisfies Access[];
+/** The word, or a percent-encoded letter of it. Other URLs need not be parsed. */
+const MAY_NAME_TOKEN = /token|%[67]/;
 /** Shorter cookie values are not secrets, and redacting them would garble the message. */
 const SECRET_LENGTH_MIN = 4;
 
@@ -163,11 +165,11 @@ export class Authorizer {
 
 /** The request's token, from the query, the subprotocol or the Authorization header, in that order. */
 export function readToken({ headers, url = "" }: AskingRequest): string | undefined {
-  const query = url.indexOf("?");
+  const query = MAY_NAME_TOKEN.test(url) ? url.indexOf("?") : -1;
   const inUrl = query === -1 ? undefined : new URLSearchParams(url.slice(query)).get("token");
   if (inUrl) return inUrl;
-  const protocols = (headers["sec-websocket-protocol"] ?? "").split(",").map((protocol) => protocol.trim());
-  const inProtocol = protocols.find((protocol) => protocol.startsWith("token."))?.slice("token.".length);
+  const protocols = headers["sec-websocket-protocol"]?.split(",").map((protocol) => protocol.trim());
+  const inProtocol = protocols?.find((protocol) => protocol.startsWith("token."))?.slice("token.".length);
   if (inProtocol) return inProtocol;
   return /^bearer +(\S.*)/is.exec(headers.authorization ?? "")?.[1]?.trimEnd();
 }
@@ -182,7 +184,7 @@ function readAnswer(answer: unknown): Grant | Refused {
     if (again === true) return { granted: false, because: "failed", reason: refusal };
     return { granted: false, because: "denied", reason: refusal, ...(forbidden === true ? { forbidden } : {}) };
   }
-  const grant: Grant = { ...readGrant(answer), ...(isBackendGrant(answer) && { isBackend: true }) };
+  const grant: Grant = isBackendGrant(answer) ? { ...readGrant(answer), isBackend: true } : readGrant(answer);
   const now = Date.now();
   if (grant.until > now) return grant;
   const refused = expired(grant.until, now);

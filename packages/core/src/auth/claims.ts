@@ -37,17 +37,18 @@ export function userIn(claims: JWTPayload, claim = "sub"): string | undefined {
 /** Why the token's validity period cannot be determined, or undefined if it can. */
 export function timeProblem({ exp, nbf }: JWTPayload): string | undefined {
   if (exp === undefined) return "it has no expiry (exp)";
-  for (const [claim, value] of Object.entries({ exp, nbf }) as [string, unknown][]) {
-    if (value === undefined) continue;
-    if (typeof value !== "number") return `its ${claim} must be a number of seconds since 1970`;
-    if (value > SECONDS_MAX) return `its ${claim} must be in seconds since 1970, but looks like milliseconds`;
-  }
-  return undefined;
+  return secondsProblem("exp", exp) ?? secondsProblem("nbf", nbf);
 }
 
 /** Undefined if `iat` is missing, or is in milliseconds and would therefore be later than every revocation. */
 export function issuedAtMs({ iat }: JWTPayload): number | undefined {
   return typeof iat === "number" && iat <= SECONDS_MAX ? iat * 1_000 : undefined;
+}
+
+function secondsProblem(claim: string, value: unknown): string | undefined {
+  if (value === undefined) return undefined;
+  if (typeof value !== "number") return `its ${claim} must be a number of seconds since 1970`;
+  return value > SECONDS_MAX ? `its ${claim} must be in seconds since 1970, but looks like milliseconds` : undefined;
 }
 
 function lookUp(parent: unknown, path: string, entersLists = true): readonly unknown[] {

@@ -54,7 +54,7 @@ export class FailedAttempts {
 
 /** Groups IPv6 addresses by /64, because a client usually controls that whole network. */
 function networkOf(address: string): string {
-  if (!isIPv6(address) || address.startsWith("::ffff:")) return address;
+  if (!address.includes(":") || address.startsWith("::ffff:") || !isIPv6(address)) return address;
   const [head = "", tail] = (address.split("%")[0] ?? "").split("::");
   const groups = head === "" ? [] : head.split(":");
   if (tail !== undefined) {

@@ -30,7 +30,7 @@ export class Proxies {
   /** Returns the client's address. Undefined on a Unix socket, or if the framework provides no socket. */
   clientOf({ headers, socket }: Visitor): string | undefined {
     const nearest = socket?.remoteAddress;
-    if (nearest === undefined) return undefined;
+    if (nearest === undefined || !this.isProxy(nearest)) return nearest;
     const told = proxyaddr({ headers, socket: { remoteAddress: nearest } } as never, this.#isKnown);
     // Some proxies append the port, or write "unknown" to hide the address.
     const address = /^\[(.+)\](?::\d+)?$/.exec(told)?.[1] ?? /^([\d.]+):\d+$/.exec(told)?.[1] ?? told;

@@ -6,7 +6,7 @@ import type { z } from "zod";
 import { childController } from "../base/concurrency/child-controller.ts";
 import { JSON_VALUES_MAX, REQUEST_PROGRESS_BYTES } from "../base/limits.ts";
 import { unlessAborted } from "../base/concurrency/unless-aborted.ts";
-import { uploads } from "../base/memory/upload-budget.ts";
+import { UPLOAD_SMALL_BYTES, uploads } from "../base/memory/upload-budget.ts";
 import type { UploadRefusal } from "../base/memory/upload-budget.ts";
 import { HttpError } from "./error-reply.ts";
 import type { HttpRequest } from "./guard.ts";
@@ -27,6 +27,7 @@ const [QUOTE, BACKSLASH, COMMA, BRACKET, BRACE] = Buffer.from('"\\,[{');
 /** The largest body that is searched for options on a route that takes no body. */
 const IGNORED_BYTES_MAX = 4_096;
 const LONG_NUMBER = /[\s:,[-]\d{16}/;
+const UTF8 = new TextDecoder();
 const AHEAD = "Mount the peer's handler ahead of middleware that reads bodies, such as express.json().";
 
 /** `received` gets the size of the body before it is parsed, so that invalid bodies also count against quotas. */
@@ -72,7 +73,6 @@ export async function readBody(
     schema === undefined
       ? new YarrowError("YARROW_UPDATE_TOO_LARGE", `the body is larger than the limit of ${bytesMax} bytes`)
       : new HttpError(413, `the body is larger than this route's limit of ${bytesMax} bytes`);
-  signal.throwIfAborted();
   const bytes = await readBytes(request, { bytesMax, tooLarge, sender, signal });
   received(bytes.length);
   if (schema !== undefined) return readJson(bytes, schema, spec);
@@ -91,7 +91,7 @@ export async function readIgnoredFields(
   const tooLarge = (): Error => new HttpError(400, "the body is longer than its Content-Length");
   const bytes = await readBytes(request, { bytesMax, tooLarge, sender, signal });
   try {
-    return Object.entries(JSON.parse(new TextDecoder().decode(bytes)) as object);
+    return Object.entries(JSON.parse(UTF8.decode(bytes)) as object);
   } catch {
     return [];
   }
@@ -195,8 +195,12 @@ interface Reading {
 
 /** Returns the complete body or throws. A part of a body must never reach a handler: a PUT would delete the rest. */
 async function readBytes(request: HttpRequest, { bytesMax, tooLarge, sender, signal }: Reading): Promise<Uint8Array> {
+  signal.throwIfAborted();
   const declared = Number(request.header("content-length") ?? 0);
   if (declared > bytesMax) throw tooLarge();
+  // The budget does not count small bodies.
+  const arrived = declared > 0 && declared <= UPLOAD_SMALL_BYTES ? request.takeArrived?.(declared) : undefined;
+  if (arrived !== undefined) return join([arrived], declared);
   const chunks: Uint8Array[] = [];
   let length = 0;
   try {
@@ -212,7 +216,11 @@ async function readBytes(request: HttpRequest, { bytesMax, tooLarge, sender, sig
     throw length > bytesMax || error instanceof HttpError ? error : cutOff();
   }
   checkLength(request, length);
-  // Copy into a dedicated buffer, because the replica keeps the bytes that it is given.
+  return join(chunks, length);
+}
+
+/** Copies into a dedicated buffer, because the replica keeps the bytes that it is given. */
+function join(chunks: readonly Uint8Array[], length: number): Uint8Array {
   const bytes = new Uint8Array(length);
   let at = 0;
   for (const chunk of chunks) {
@@ -229,7 +237,7 @@ function readJson(bytes: Uint8Array, schema: z.ZodType, spec: BodySpec<unknown>)
     throw new HttpError(400, `the request has more than this route's limit of ${valuesMax} JSON values`);
   let body: unknown;
   try {
-    const text = new TextDecoder().decode(bytes);
+    const text = UTF8.decode(bytes);
     body = JSON.parse(text, isContent && LONG_NUMBER.test(text) ? keepDigits : undefined);
   } catch {
     throw new HttpError(400, "the request is not JSON");

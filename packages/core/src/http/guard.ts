@@ -24,6 +24,8 @@ export interface HttpRequest {
   header(name: string): string | undefined;
   /** Throws, instead of ending, if the body is cut off. */
   readonly body: AsyncIterable<Uint8Array> | undefined;
+  /** Takes the whole body if exactly its `length` bytes are waiting, which is much cheaper than iterating over `body`. */
+  readonly takeArrived?: ((length: number) => Uint8Array | undefined) | undefined;
   /** Reports bytes of an authorized body, so that the server does not time the request out. */
   readonly progressed?: ((bytes: number) => void) | undefined;
   /** Whether the embedding program has taken some or all of the body. */
@@ -109,12 +111,13 @@ export class RequestAccess {
     request: HttpRequest,
     right: Right,
     scope: Scope,
-    traits: Pick<Demand, "route" | "history" | "isSession" | "isRead">,
+    { route, history, isSession, isRead }: Pick<Demand, "route" | "history" | "isSession" | "isRead">,
   ): Promise<Caller> {
     const revoke = (reason: HttpError): void => this.#ended.abort((this.#revocation ??= reason));
-    const admitted = await this.#guard.admit(request, { right, scope, ...traits, done: this.#done, revoke });
+    const demand: Demand = { right, scope, route, history, isSession, isRead, done: this.#done, revoke };
+    const admitted = await this.#guard.admit(request, demand);
     if (!includes(admitted.right, right)) throw this.#guard.refuse(right);
-    if (traits.history === true && admitted.history === false) throw refuseHistory();
+    if (history === true && admitted.history === false) throw refuseHistory();
     this.#admitted.push(admitted);
     return admitted;
   }

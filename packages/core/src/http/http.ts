@@ -6,6 +6,7 @@ import type { HttpRequest } from "./guard.ts";
 import type { Reply } from "./reply.ts";
 import { progressCounter } from "./request-timeout.ts";
 import { endResponse, targetOf } from "../base/network/http-messages.ts";
+import type { Target } from "../base/network/http-messages.ts";
 import { LINGER_IDLE_MS } from "../base/limits.ts";
 
 /** The default reason of an abort. All requests share it, because a new one would capture a stack trace. */
@@ -18,12 +19,13 @@ export function withoutLastSlash(path: string): string {
 
 /**
  * Serves one request and never rejects. If a response fails after it has begun, the connection is cut so that the
- * client sees it as incomplete.
+ * client sees it as incomplete. Pass `target` if it has already been parsed.
  */
 export async function serve(
   message: IncomingMessage,
   response: ServerResponse,
   respond: (request: HttpRequest, done: AbortSignal) => Promise<Reply>,
+  target?: Target,
 ): Promise<void> {
   const done = new AbortController();
   response.once("close", () => done.abort(ENDED));
@@ -31,7 +33,7 @@ export async function serve(
   if (response.closed) done.abort(ENDED);
   response.on("error", () => undefined);
   try {
-    const reply = await respond(requestOf(message), done.signal);
+    const reply = await respond(requestOf(message, target ?? targetOf(message)), done.signal);
     await send(response, reply, done.signal);
   } catch {
     response.destroy();
@@ -53,8 +55,7 @@ async function send(response: ServerResponse, { status, headers, body }: Reply, 
   response.end();
 }
 
-function requestOf(message: IncomingMessage): HttpRequest {
-  const { path, search } = targetOf(message);
+function requestOf(message: IncomingMessage, { path, search }: Target): HttpRequest {
   return {
     method: message.method ?? "GET",
     path,
@@ -64,11 +65,20 @@ function requestOf(message: IncomingMessage): HttpRequest {
       return Array.isArray(value) ? value.join(", ") : value;
     },
     body: bodyOf(message),
+    takeArrived: (length) => takeArrived(message, length),
     progressed: progressCounter(message),
     // After `setEncoding` the stream yields decoded text, from which the original bytes cannot be recovered.
     wasRead: () => message.readableDidRead || message.readableEncoding !== null,
     source: message,
   };
+}
+
+function takeArrived(message: IncomingMessage, length: number): Uint8Array | undefined {
+  if (message.readableLength !== length || message.destroyed || message.aborted) return undefined;
+  const bytes = message.read(length) as Buffer;
+  // The stream ends only when it is read beyond its last byte.
+  message.resume();
+  return bytes;
 }
 
 async function* bodyOf(message: IncomingMessage): AsyncGenerator<Uint8Array> {

@@ -4,6 +4,7 @@ import { corsHeaders } from "./cors.ts";
 import type { CorsHeaders } from "./cors.ts";
 import { answerOptions, READ_METHODS, withoutLastSlash } from "./http.ts";
 import { answerJson, targetOf } from "../base/network/http-messages.ts";
+import type { Target } from "../base/network/http-messages.ts";
 import { splitSpacePath } from "./space-path.ts";
 import type { PeerStatus } from "../api/status.ts";
 
@@ -21,7 +22,7 @@ export interface OpenTargets {
   /** Called when a proxy has stripped the Upgrade header from a WebSocket request. */
   readonly upgradeLost?: (() => void) | undefined;
   /** Serves the HTTP API. Set only when authentication is on. */
-  readonly respond?: ((request: IncomingMessage, response: ServerResponse) => void) | undefined;
+  readonly respond?: ((request: IncomingMessage, response: ServerResponse, target: Target) => void) | undefined;
 }
 
 /** Any allowed origin may read `/writers`, because a page whose writes were rejected here needs to find a writer. */
@@ -61,15 +62,16 @@ export function corsOfRefusal({ headers }: IncomingMessage, targets: OpenTargets
 export function respondOpen(
   request: IncomingMessage,
   response: ServerResponse,
+  target: Target,
   targets: OpenTargets | undefined,
 ): void {
   if (request.headers["sec-websocket-key"] !== undefined) return answerLostUpgrade(response, targets);
-  const { path: whole, search } = targetOf(request);
+  const { path: whole, search } = target;
   const { path, space = search.get("space") ?? undefined } = targets?.hasSpaces
     ? splitSpacePath(whole)
     : { path: whole };
   const route = withoutLastSlash(path);
-  if (targets?.respond !== undefined && !OWN.includes(route)) return targets.respond(request, response);
+  if (targets?.respond !== undefined && !OWN.includes(route)) return targets.respond(request, response, target);
   const toPages = !OWN.includes(route)
     ? corsOfRefusal(request, targets)
     : route === "/writers" && targets?.refusal(request.headers) === undefined

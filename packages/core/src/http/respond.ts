@@ -71,6 +71,10 @@ const OPERATION_OF = new Map<unknown, Operation>(
 
 const KEY_OF = new Map<unknown, string>(Object.entries(ROUTES).map(([key, route]) => [route, key]));
 
+const PARAMETERS_OF = new Map<unknown, readonly string[]>(
+  Object.values(ROUTES).map((route) => [route, Object.keys((route.query as unknown as z.ZodObject).shape)]),
+);
+
 const PATHS = [...new Set(Object.keys(ROUTES).map((key) => key.slice(key.indexOf(" ") + 1)))].join(", ");
 
 const REVOKED_DURING_WRITE = "Access was revoked during this request. Its changes may have been stored.";
@@ -86,14 +90,15 @@ export async function respond(request: HttpRequest, guard: Guard, api: Api, done
   const isTus = path.startsWith(TUS_PATH);
   const target = isTus ? tusTarget(request, path) : { method: request.method, path };
   const progress = new LatestProgress();
-  const exchange = { request: { ...request, method: target.method }, guard, api, access, progress, handled };
+  const meant = target.method === request.method ? request : { ...request, method: target.method };
+  const exchange = { request: meant, guard, api, access, progress, handled };
   const reply = await dispatch(exchange, target.path, space).catch((error: unknown) =>
     errorReply(error, describe(exchange, error)),
   );
   resolve();
   const cors = guard.corsHeaders?.(request) ?? {};
-  const common = { "cache-control": "no-store", ...(isTus ? tusHeaders(cors) : cors) };
-  return new Reply(reply.status, { ...common, ...reply.headers }, reply.body);
+  const headers = { "cache-control": "no-store", ...(isTus ? tusHeaders(cors) : cors), ...reply.headers };
+  return new Reply(reply.status, headers, reply.body);
 }
 
 async function dispatch(exchange: Exchange, path: string, space: string | undefined): Promise<Reply> {
@@ -141,8 +146,10 @@ function duringWrite(error: HttpError): HttpError {
 
 /** A space may be named like a route that is younger than it, such as `/conflicts`, and then keeps its own paths. */
 function withoutSpace(api: Exchange["api"], method: string, whole: string): ReturnType<typeof splitSpacePath> {
-  const [split, unsplit] = [splitSpacePath(whole), { path: whole, space: undefined }];
-  if (!("select" in api) || split.space === undefined) return unsplit;
+  const unsplit = { path: whole, space: undefined };
+  if (!("select" in api)) return unsplit;
+  const split = splitSpacePath(whole);
+  if (split.space === undefined) return unsplit;
   if (findRoute(method, whole) === undefined) return split;
   const inSpace = api.lists(split.space) ? findRoute(method, split.path) : undefined;
   if (inSpace === undefined) return unsplit;
@@ -164,7 +171,7 @@ async function prepare(
   name: string | undefined,
   spaces: readonly string[],
 ): Promise<Prepared> {
-  const known = Object.keys((route.query as unknown as z.ZodObject).shape);
+  const known = PARAMETERS_OF.get(route)!;
   const request = known.includes("token") ? withoutUrlToken(received) : received;
   const { signal } = access;
   const early = route.scopeOfBody && readBody(request, route.body, signal, () => undefined, { user: "", handled });

@@ -77,7 +77,11 @@ export interface Found {
   readonly allow: string;
 }
 
-type Methods = Map<string, Route>;
+/** The routes of one path. */
+interface Methods {
+  readonly routes: ReadonlyMap<string, Route>;
+  readonly allow: string;
+}
 
 const fixed = new Map<string, Methods>();
 /** Keyed by the part of the path before the name. */
@@ -86,8 +90,8 @@ for (const [key, route] of Object.entries(ROUTES) as [string, Route][]) {
   const [method = "", path = ""] = key.split(" ");
   const prefix = path.endsWith("{name}") ? path.slice(0, -"{name}".length) : undefined;
   const table = prefix === undefined ? fixed : named;
-  const methods = table.get(prefix ?? path) ?? new Map<string, Route>();
-  table.set(prefix ?? path, methods.set(method, route));
+  const routes = new Map(table.get(prefix ?? path)?.routes).set(method, route);
+  table.set(prefix ?? path, { routes, allow: allowOf(routes) });
 }
 
 /**
@@ -95,17 +99,17 @@ for (const [key, route] of Object.entries(ROUTES) as [string, Route][]) {
  * document.
  */
 export function findRoute(method: string, path: string): Found | undefined {
-  const routeIn = (methods: Methods): Route | undefined =>
-    methods.get(method) ?? (method === "HEAD" ? methods.get("GET") : undefined);
+  const routeIn = ({ routes }: Methods): Route | undefined =>
+    routes.get(method) ?? (method === "HEAD" ? routes.get("GET") : undefined);
   const methods = fixed.get(path);
-  if (methods !== undefined) return { route: routeIn(methods), encodedName: undefined, allow: allowOf(methods) };
+  if (methods !== undefined) return { route: routeIn(methods), encodedName: undefined, allow: methods.allow };
   const end = path.indexOf("/", 1) + 1;
   const group = named.get(path.slice(0, end));
-  if (group !== undefined) return { route: routeIn(group), encodedName: path.slice(end), allow: allowOf(group) };
+  if (group !== undefined) return { route: routeIn(group), encodedName: path.slice(end), allow: group.allow };
   // Routes without a document name also match with a trailing slash.
   return path.length > 1 && path.endsWith("/") ? findRoute(method, path.slice(0, -1)) : undefined;
 }
 
-function allowOf(methods: Methods): string {
-  return [...methods.keys(), "OPTIONS"].map((method) => (method === "GET" ? "GET, HEAD" : method)).join(", ");
+function allowOf(routes: Methods["routes"]): string {
+  return [...routes.keys(), "OPTIONS"].map((method) => (method === "GET" ? "GET, HEAD" : method)).join(", ");
 }

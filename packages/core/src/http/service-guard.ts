@@ -102,9 +102,9 @@ export class ServiceGuard implements Guard {
    */
   #sourceOf(request: HttpRequest): AskingRequest {
     const { source } = request;
-    const { cookie: _cookie, ...headers } = source.headers;
-    if (headers.origin === undefined || !isRenameLookup(request)) return source;
+    if (source.headers.origin === undefined || !isRenameLookup(request)) return source;
     if (mayUseCookies(source, this.#parts.allowOrigins)) return source;
+    const { cookie: _cookie, ...headers } = source.headers;
     return Object.create(source, { headers: { value: headers } }) as AskingRequest;
   }
 }

@@ -15,21 +15,24 @@ const HEARTBEAT_MS = 5_000;
  * the connection. `beforeLine` runs before each line is sent and may throw.
  */
 export async function streamLines(values: AsyncIterable<unknown>, beforeLine?: () => Promise<void>): Promise<Reply> {
-  const lines = (async function* (): AsyncGenerator<string> {
-    for await (const value of values) {
-      await beforeLine?.();
-      yield `${JSON.stringify(value)}\n`;
-    }
-  })();
-  const first = await lines.next();
-  const body = async function* (): AsyncGenerator<string> {
-    try {
-      for (let next = first; next.done !== true; next = await lines.next()) yield next.value;
-    } finally {
-      await lines.return(undefined);
-    }
-  };
-  return new Reply(200, NDJSON_HEADERS, body());
+  const lines = linesOf(values, beforeLine);
+  return new Reply(200, NDJSON_HEADERS, resume(await lines.next(), lines));
+}
+
+// These generators are not nested in `streamLines`, because V8 would create a prototype and a shape for each request.
+async function* linesOf(values: AsyncIterable<unknown>, beforeLine?: () => Promise<void>): AsyncGenerator<string> {
+  for await (const value of values) {
+    await beforeLine?.();
+    yield `${JSON.stringify(value)}\n`;
+  }
+}
+
+async function* resume(first: IteratorResult<string>, lines: AsyncGenerator<string>): AsyncGenerator<string> {
+  try {
+    for (let next = first; next.done !== true; next = await lines.next()) yield next.value;
+  } finally {
+    await lines.return(undefined);
+  }
 }
 
 /** Yields progress reports and heartbeats while `work` runs, then `{"result"}` or an error body. */

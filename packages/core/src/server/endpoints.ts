@@ -12,7 +12,7 @@ import { ClientGuard } from "../auth/admission-guard.ts";
 import { OriginGuard } from "../auth/origins.ts";
 import type { Proxies } from "../auth/proxies.ts";
 import type { Certificate } from "../base/network/certificate.ts";
-import { targetOf } from "../base/network/http-messages.ts";
+import type { Target } from "../base/network/http-messages.ts";
 import type { LogLine } from "../base/monitoring/log.ts";
 import { SPACES_MAX } from "../scopes/space-name.ts";
 import { corsHeaders } from "../http/cors.ts";
@@ -98,6 +98,8 @@ export class Endpoints {
     // The first release had no embedded endpoints, so its data folders need no exception from the origin check there.
     const embedded = this.#guards("embedded", false);
     this.#embedded = embedded;
+    const serveOwn = (request: IncomingMessage, response: ServerResponse, target: Target): void =>
+      void serve(request, response, (asked, gone) => this.#respond(own, asked, gone, undefined), target);
     listener.serve({
       refusal: (headers) => own.origins.refusal(headers),
       clientRefusal: (request, endpoint) => (endpoint === "listener" ? own : embedded).clients.refusal(request),
@@ -115,15 +117,15 @@ export class Endpoints {
       isStalled: backend.isStalled,
       writers: (space) => describeWriters(backend.writers(space)),
       // Without authentication, the port lets a client open a document by name, but not list all documents.
-      respond: authentication === undefined ? undefined : (request, response) => this.#serve(own, request, response),
-      respondToClient: (request, response) => {
-        const { path, search } = targetOf(request);
+      respond: authentication === undefined ? undefined : serveOwn,
+      respondToClient: (request, response, target) => {
+        const { path, search } = target;
         // A client that may open a document by name may also learn its new name.
         const isRead = request.method === "GET" || request.method === "OPTIONS";
         const isAboutRename =
           isRead && (router === undefined ? path : splitSpacePath(path).path).startsWith("/rename/");
         const isOfClient = isAboutRename || isSessionRequest(request.method, search);
-        if (isOfClient) this.#serve(own, request, response);
+        if (isOfClient) serveOwn(request, response, target);
         return isOfClient;
       },
       sessionSockets: backend.sessions,
@@ -136,7 +138,8 @@ export class Endpoints {
   }
 
   handleRequest(request: IncomingMessage, response: ServerResponse, space?: string): void {
-    this.#serve(this.#embedded, request, response, space);
+    const guards = this.#embedded;
+    void serve(request, response, (asked, gone) => this.#respond(guards, asked, gone, space));
   }
 
   fetch(request: Request, space?: string): Promise<Response> {
@@ -178,10 +181,6 @@ export class Endpoints {
     const web = serveWebTls(options.tls, { problems, log: options.log });
     listener.openTls("others", web.server);
     this.#stopTls = web.stop;
-  }
-
-  #serve(guards: Guards | undefined, request: IncomingMessage, response: ServerResponse, space?: string): void {
-    void serve(request, response, (asked, gone) => this.#respond(guards, asked, gone, space));
   }
 
   async #respond(

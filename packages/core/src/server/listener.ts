@@ -18,6 +18,7 @@ import type { HostPort } from "../base/network/host-port.ts";
 import type { LogLine } from "../base/monitoring/log.ts";
 import { refuseUnreadable } from "../http/http.ts";
 import { answerJson, ignoreSocketError, isEncrypted, targetOf } from "../base/network/http-messages.ts";
+import type { Target } from "../base/network/http-messages.ts";
 import { OTHER_CONNECTIONS_MAX, PROXY_IDLE_MS, REQUEST_GRACE_MS } from "../base/limits.ts";
 import { PendingConnections } from "../base/network/pending-connections.ts";
 import { DEFAULT_DELAYS } from "../base/time/delays.ts";
@@ -41,7 +42,7 @@ export interface ListenerTargets extends OpenTargets, UpgradeTargets {
   /** Whether the operator has named this address as a proxy. */
   readonly isProxy?: (address: string) => boolean;
   /** Serves a request if it is part of a client's sync, with or without authentication. Returns whether it is. */
-  readonly respondToClient?: (request: IncomingMessage, response: ServerResponse) => boolean;
+  readonly respondToClient?: (request: IncomingMessage, response: ServerResponse, target: Target) => boolean;
 }
 
 export class Listener {
@@ -227,14 +228,15 @@ export class Listener {
   #onRequest(request: IncomingMessage, response: ServerResponse): void {
     const tcp = tcpOf(request.socket);
     this.#pending.delete(tcp);
+    const target = targetOf(request);
     // A client that syncs over HTTP always has a poll open, and reconnects by itself.
-    if (isSessionRequest(request.method, targetOf(request).search)) this.#requests.delete(tcp);
+    if (isSessionRequest(request.method, target.search)) this.#requests.delete(tcp);
     else this.#requests.add(tcp, response);
-    if (this.#early.isStarting && !isProbe(request)) this.#early.hold(() => this.#respond(request, response));
-    else this.#respond(request, response);
+    if (this.#early.isStarting && !isProbe(request)) this.#early.hold(() => this.#respond(request, response, target));
+    else this.#respond(request, response, target);
   }
 
-  #respond(request: IncomingMessage, response: ServerResponse): void {
+  #respond(request: IncomingMessage, response: ServerResponse, target: Target): void {
     if (this.#isForPeersOnly && !isHealthCheck(request, this.#targets?.hasSpaces))
       return answerJson(response, 403, { error: PEERS_ONLY }, corsOfRefusal(request, this.#targets));
     const { remoteAddress } = request.socket;
@@ -247,7 +249,8 @@ export class Listener {
       const headers = { upgrade: "TLS/1.3", connection: "Upgrade", ...corsOfRefusal(request, this.#targets) };
       return answerJson(response, 426, { error: TLS_REQUIRED }, headers);
     }
-    if (this.#targets?.respondToClient?.(request, response) !== true) respondOpen(request, response, this.#targets);
+    if (this.#targets?.respondToClient?.(request, response, target) !== true)
+      respondOpen(request, response, target, this.#targets);
   }
 
   #lacksTls({ socket }: IncomingMessage): boolean {

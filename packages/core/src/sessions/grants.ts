@@ -31,8 +31,8 @@ const LANES = 32;
 const ASKED_AGAIN_MAX = 5;
 /** After a revocation, grants that could not be evaluated within this time end without an answer. */
 const REVOKE_MS = 10_000;
-/** The longest delay that `setTimeout` supports. */
-const TIMER_MS_MAX = 2 ** 31 - 1;
+/** A later expiry is awaited in steps of this length, because Node builds a list of timers for each distinct delay. */
+const EXPIRY_STEP_MS = 300_000;
 
 /** A session or a request, which follows the changes of its grant. */
 export interface GrantHolder {
@@ -232,7 +232,7 @@ export class Grants {
       if (watch.grant.until > Date.now()) this.#wait(watch);
       else void this.#renew(watch);
     };
-    watch.timer = setTimeout(wake, Math.min(leftMs, TIMER_MS_MAX));
+    watch.timer = setTimeout(wake, Math.min(leftMs, EXPIRY_STEP_MS));
   }
 
   async #renew(watch: Watch): Promise<void> {

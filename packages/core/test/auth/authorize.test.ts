@@ -14,6 +14,7 @@ function authorizer(authorize: (question: AuthorizeQuestion) => unknown, timeout
 describe("token lookup", () => {
   it.each([
     ["in the address", { url: "/notes/today?token=a%2Eb&x=1", headers: {} }, "a.b"],
+    ["under a percent-encoded name", { url: "/?t%6Fken=a.b", headers: {} }, "a.b"],
     ["in a whole address", { url: "https://notes.example/documents/x?token=a.b", headers: {} }, "a.b"],
     ["in the subprotocols", { url: "/", headers: { "sec-websocket-protocol": "yarrow.v1, token.a.b" } }, "a.b"],
     ["in the credentials", { url: "/?token=", headers: { authorization: "bearer a.b" } }, "a.b"],
