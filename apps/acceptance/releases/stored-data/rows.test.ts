@@ -6,16 +6,18 @@ import { hooksOf } from "../compare/corpus/table.mjs";
 import { startPeer, temporaryFolder } from "@yarrow/core/test/peers.ts";
 import { readStored, releasesWith, unpackStored } from "./stored.ts";
 
+async function openStored(release, site, changeRows) {
+  const data = temporaryFolder();
+  unpackStored(release, `${site}.db`, join(data, "yarrow.db"));
+  const rows = deserialize(readStored(release, `${site}-rows.bin`));
+  changeRows?.(rows);
+  const peer = await startPeer({ data, cluster: "corpus", ...hooksOf(rows) });
+  const read = async (name, options) => (await peer.read(name, { format: "markdown", ...options })).content.trim();
+  return { peer, rows, read };
+}
+
 describe.for(releasesWith("wiki.db"))("the wiki of %s", (release) => {
-  async function upgrade(changeRows) {
-    const data = temporaryFolder();
-    unpackStored(release, "wiki.db", join(data, "yarrow.db"));
-    const rows = deserialize(readStored(release, "wiki-rows.bin"));
-    changeRows?.(rows);
-    const peer = await startPeer({ data, cluster: "corpus", ...hooksOf(rows) });
-    const read = async (name, options) => (await peer.read(name, { format: "markdown", ...options })).content.trim();
-    return { peer, rows, read };
-  }
+  const upgrade = (changeRows) => openStored(release, "wiki", changeRows);
 
   it("[ROW3] recognizes the revision of its last store", async () => {
     const { peer, read } = await upgrade((rows) => {
@@ -42,5 +44,25 @@ describe.for(releasesWith("wiki.db"))("the wiki of %s", (release) => {
     expect(await read("rewritten", { version: id })).toBe("Edited");
     expect(await read("imported")).toBe("# Green");
     expect(await read("imported", { format: "text", root: "frontMatter" })).toBe("---\ntitle: Tea\n---");
+  });
+});
+
+describe.for(releasesWith("deletions.db"))("the unsettled deletions of %s", (release) => {
+  const NAMES = ["deleted", "erased", "renamed"];
+
+  it("[ROW11] remove the rows that their calls saw", async () => {
+    const { peer, rows } = await openStored(release, "deletions", (table) => {
+      expect([...table.keys()]).toEqual([...NAMES, "target"]);
+    });
+    for (const name of NAMES) await peer.flush(name);
+    expect([...rows.keys()]).toEqual(["target"]);
+  });
+
+  it.for(NAMES)("[ROW11] keep another row under that name, even with the same revision: %s", async (name) => {
+    const { peer, rows } = await openStored(release, "deletions", (table) => {
+      table.set(name, { revision: table.get(name).revision, markdown: "New" });
+    });
+    await expect.poll(() => JSON.stringify(peer.status().problems)).toMatch(new RegExp(`${name}.*row remains`));
+    expect(rows.get(name).markdown).toBe("New");
   });
 });

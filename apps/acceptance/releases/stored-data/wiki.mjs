@@ -33,6 +33,27 @@ export async function writeWiki() {
   writeFileSync("out/wiki-rows.bin", serialize(rows));
 }
 
+/** Each call has read its row, and the database has then failed to remove it. */
+export async function writeDeletions() {
+  const names = ["deleted", "erased", "renamed"];
+  const rows = new Map(names.map((name) => [name, { revision: 1, markdown: "First" }]));
+  const { load, store } = hooksOf(rows);
+  const storeOnly = (event) => (event.type === "document.store" ? store(event) : Promise.reject(new Error("down")));
+  const wiki = await site("deletions", { load, store: storeOnly });
+  for (const name of names) {
+    await wiki.write(name, "Edited", MARKDOWN);
+    await wiki.flush(name);
+  }
+  rows.set("target", { revision: 1 });
+  await wiki.delete("deleted");
+  await wiki.erase("erased");
+  await wiki.rename("renamed", "target");
+  await wiki.flush("target");
+  await wiki.close();
+  copyFileSync("deletions/yarrow.db", "out/deletions.db");
+  writeFileSync("out/deletions-rows.bin", serialize(rows));
+}
+
 async function importFile(peer, name, body) {
   const token = readFileSync("wiki/admin.token", "utf8").trim();
   const headers = { authorization: `Bearer ${token}`, "content-type": "text/markdown" };

@@ -15,7 +15,7 @@ import * as Y from "yjs";
 import { until } from "../compare/corpus/observe.mjs";
 import { authorize, editAs, lineTo, settle, site, sitesWithConflicts } from "../compare/corpus/sites.mjs";
 import { saveIndexedDb } from "./indexed-db.mjs";
-import { writeWiki } from "./wiki.mjs";
+import { writeDeletions, writeWiki } from "./wiki.mjs";
 
 const ORDERS = ["deleted", "ended", "patched", "recreated", "refused", "renamed", "untouched"];
 /** Before 0.7.0, the edit that breaks the rule is made offline, and is refused after the upgrade. */
@@ -26,6 +26,8 @@ const IS_SINCE_0_9 = manifest.version.localeCompare("0.9.0", "en", { numeric: tr
 const IS_SINCE_0_10 = "forget" in outboxes;
 /** Row revisions, front matter and hidden content exist since 0.11.0. */
 const IS_SINCE_0_11 = manifest.version.localeCompare("0.11.0", "en", { numeric: true }) >= 0;
+/** Deletions have marks of the row that their call saw since 0.12.0. */
+const IS_SINCE_0_12 = manifest.version.localeCompare("0.12.0", "en", { numeric: true }) >= 0;
 /** It wins against every device. */
 const HIGHEST_CLIENT = 2 ** 32 - 1;
 const refuseNegative = ({ after }) => (after?.data?.count < 0 ? "negative" : undefined);
@@ -69,6 +71,7 @@ await office.backup("out/office.backup");
 await office.close();
 copyFileSync("office/yarrow.db", "out/office.db");
 if (IS_SINCE_0_11) await writeWiki();
+if (IS_SINCE_0_12) await writeDeletions();
 process.exit(0);
 
 async function fillOffice() {
@@ -205,7 +208,8 @@ async function interruptLogout() {
   };
   const client = connect({ peers: [line.url], token: "bob", offline: "bob", storage: sqlite.sqliteStorage(untilDrop) });
   await collection(client, "diary/").patch("diary/1", { text: "Bob's diary" });
-  void client.logout();
+  // It times out if the rest of this program takes long.
+  client.logout().catch(() => {});
   await interrupted.promise;
 }
 

@@ -125,6 +125,8 @@ export async function operations() {
   await yarrow("demote --json");
   await yarrow("append log line --json");
   await yarrow("promote --json");
+  await yarrow("demote --require-confirmed --timeout 5s --json");
+  await yarrow("promote --json");
   await yarrow("repair --json");
   await settle(peer);
   await peer.close();

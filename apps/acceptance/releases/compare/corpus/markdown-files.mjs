@@ -21,6 +21,11 @@ export async function all() {
   await yarrow("import in --format markdown --replace --line-breaks --json");
   await yarrow("export out --format markdown --json");
   for (const file of readdirSync("out")) observe(`the exported ${file}`, readFileSync(`out/${file}`, "utf8"));
+  await yarrow("export flat --format markdown --flatten-tables --json");
+  await yarrow("import in --format text --into text/ --json");
+  await yarrow("export texts --format text --prefix text/ --json");
+  for (const file of readdirSync("texts", { recursive: true }).filter((path) => path.endsWith(".md")))
+    observe(`the text of ${file}`, readFileSync(`texts/${file}`, "utf8"));
 
   for (const body of ["# Milk\n", "<div>Milk</div>\n"]) {
     for (const query of [{ dryRun: true }, {}, { replace: true }, { replace: true, lossy: true }]) {

@@ -18,6 +18,9 @@ const CHANGES = {
   },
 };
 
+/** These calls settle the row before they return. */
+const ENDINGS = ["deletion", "erasure", "rename"];
+
 export async function all() {
   const rows = new Map();
   const peer = await site("office", { ...hooksOf(rows), admin: "127.0.0.1:0" });
@@ -26,6 +29,7 @@ export async function all() {
     await peer.write(name, "Edited", MARKDOWN);
     await settle(peer);
     await change(peer, name, rows);
+    if (ENDINGS.includes(name)) observe(`the row when the ${name} has returned`, rows.get(name)?.markdown ?? null);
     observe(`peer.flush after the change "${name}"`, {
       result: await attempt(() => peer.flush(name)),
       rows: [name, `${name}-2`].map((key) => rows.get(key)?.markdown ?? null),
