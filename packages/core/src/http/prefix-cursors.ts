@@ -5,17 +5,31 @@
  * Every encryption has a random nonce and the same length, so cursors cannot even be compared for equality. The key is
  * derived from the peer's identity key, so cursors survive a restart.
  */
-import { createCipheriv, createDecipheriv, createHash, hkdfSync, randomBytes } from "node:crypto";
+import { createCipheriv, createDecipheriv, createHash, createSecretKey, hkdfSync, randomBytes } from "node:crypto";
+import type { KeyObject } from "node:crypto";
 import { YarrowError } from "@yarrow/protocol";
+import { Cache } from "../base/caches/cache.ts";
 
 const MARK = "p_";
 const ALGORITHM = "aes-256-gcm";
 const NONCE_BYTES = 12;
+/** Nonces are drawn together, because a call for random bytes costs far more than copying them. */
+const NONCES_AT_ONCE = 256;
 const TAG_BYTES = 16;
 /** The length of the longest plain cursor. Shorter ones are padded with spaces. */
 const PLAIN_BYTES = 48;
 /** Ed25519 signatures are deterministic, and this one never leaves the process, so it can serve as a secret. */
 const KEY_LABEL = "yarrow change feed cursor key 1";
+
+/** A device returns with its cursor after 200 ms. One that is later, or has been displaced, is decrypted. */
+const ISSUED_MAX = 4_096;
+const ISSUED_LIFETIME_MS = 5_000;
+
+/** The latest cursors of all peers in this process, because setting up a cipher is a noticeable part of a poll. */
+const issued = new Cache<string, { readonly key: KeyObject; readonly plain: string }>({
+  sizeMax: ISSUED_MAX,
+  lifetimeMs: ISSUED_LIFETIME_MS,
+});
 
 export function isEncrypted(cursor: string): boolean {
   return cursor.startsWith(MARK);
@@ -23,7 +37,9 @@ export function isEncrypted(cursor: string): boolean {
 
 export class CursorCipher {
   readonly #sign: (statement: Uint8Array) => Uint8Array;
-  #key: Buffer | undefined;
+  /** With a `Buffer` as its key, each cipher would throw and catch errors inside Node. */
+  #key: KeyObject | undefined;
+  #unusedNonces: Buffer = Buffer.alloc(0);
 
   /** `sign` signs with the peer's identity key. */
   constructor(sign: (statement: Uint8Array) => Uint8Array) {
@@ -31,14 +47,22 @@ export class CursorCipher {
   }
 
   encrypt(cursor: string): string {
-    const nonce = randomBytes(NONCE_BYTES);
-    const cipher = createCipheriv(ALGORITHM, this.#secret(), nonce);
+    const nonce = this.#takeNonce();
+    const key = this.#secret();
+    const cipher = createCipheriv(ALGORITHM, key, nonce);
     const parts = [nonce, cipher.update(cursor.padEnd(PLAIN_BYTES)), cipher.final(), cipher.getAuthTag()];
-    return MARK + Buffer.concat(parts).toString("base64url");
+    const encrypted = MARK + Buffer.concat(parts).toString("base64url");
+    issued.set(encrypted, { key, plain: cursor });
+    return encrypted;
   }
 
   /** Throws YARROW_CURSOR_LOST unless this peer encrypted the cursor. */
   decrypt(cursor: string): string {
+    const known = issued.peek(cursor);
+    if (known !== undefined && known.key === this.#key) {
+      issued.delete(cursor);
+      return known.plain;
+    }
     const bytes = Buffer.from(cursor.slice(MARK.length), "base64url");
     try {
       const nonce = bytes.subarray(0, NONCE_BYTES);
@@ -56,9 +80,18 @@ export class CursorCipher {
     return new Uint8Array(hkdfSync("sha256", this.#secret(), "", purpose, 32));
   }
 
-  #secret(): Buffer {
-    return (this.#key ??= createHash("sha256")
-      .update(this.#sign(Buffer.from(KEY_LABEL)))
-      .digest());
+  #takeNonce(): Buffer {
+    if (this.#unusedNonces.length === 0) this.#unusedNonces = randomBytes(NONCES_AT_ONCE * NONCE_BYTES);
+    const nonce = this.#unusedNonces.subarray(0, NONCE_BYTES);
+    this.#unusedNonces = this.#unusedNonces.subarray(NONCE_BYTES);
+    return nonce;
+  }
+
+  #secret(): KeyObject {
+    if (this.#key === undefined) {
+      const signature = this.#sign(Buffer.from(KEY_LABEL));
+      this.#key = createSecretKey(createHash("sha256").update(signature).digest());
+    }
+    return this.#key;
   }
 }
