@@ -77,6 +77,8 @@ export const COMMON_LIMITS: Readonly<Record<string, readonly (readonly [what: st
     ],
     ["JSON values in one HTTP request", "{RECORDS_VALUES_MAX} in records, {JSON_VALUES_MAX} in parameters"],
     ["Time that a device keeps an unused selection", "{SELECTION_UNUSED_MS}"],
+    ["Time for which a loaded peer gathers the edits of a list", "{LIST_GATHER_MS}"],
+    ["Wait of a newly connected device for its authentication at a busy peer", "{ARRIVAL_WAIT_MS_MAX}"],
     ["Deleted names that a collection remembers", "{DELETED_RECORDS_MAX}"],
     ["Time that a device hides a deleted record which its peer still has", "{DELETION_HOLD_MS}"],
     ["Records of other clusters that a collection keeps", "{ASIDE_NAMES_MAX}, from {ASIDE_CLUSTERS_MAX} clusters each"],

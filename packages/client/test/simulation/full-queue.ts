@@ -1,31 +1,36 @@
-/** The peers' queue of devices as under overload: every round of turns comes late, and others always seem to wait. */
+/** The peers' queue of devices as under overload: every turn comes late, and other devices always seem to wait. */
 import { DeviceQueue, REAL_TIME, replaceDeviceQueue } from "@yarrow/core/src/documents/feed/device-queue.ts";
 import { oneOf } from "./chance.ts";
-import { Lane } from "./time.ts";
 
-/** The longest needs a heartbeat. */
-const DELAYS_MS = [20, 20, 100, 100, 100, 400, 400, 2_500];
+/** The longest delay of a transfer needs a heartbeat, and that of a poll can outlast its wait. */
+const DELAYS_MS = {
+  transfer: [...Array(10).fill(20), ...Array(8).fill(100), 400, 2_500],
+  poll: [100, 100, 400, 400, 400, 1_500, 1_500, 6_000],
+};
 
 class FullQueue extends DeviceQueue {
   override get isLoaded() {
     return true;
   }
 
+  override get hasWaiting() {
+    return true;
+  }
+
   override whenTurn(kind, lane) {
-    const whenTurn = super.whenTurn(kind, lane);
     return (wake) => {
-      // Another space's device, whose turn has just ended, queues again.
-      super.whenTurn(kind, [this, "", undefined])(() => {});
-      return whenTurn(wake);
+      let leave;
+      const timer = setTimeout(() => (leave = super.whenTurn(kind, lane)(wake)), oneOf(DELAYS_MS[kind]));
+      return () => {
+        clearTimeout(timer);
+        leave?.();
+      };
     };
   }
 }
 
 /** Returns the function that brings back the usual queue. */
 export function fillQueue() {
-  const lane = new Lane();
-  const usual = replaceDeviceQueue(
-    new FullQueue({ ...REAL_TIME, soon: (callback) => lane.after(oneOf(DELAYS_MS), callback) }),
-  );
+  const usual = replaceDeviceQueue(new FullQueue(REAL_TIME));
   return () => void replaceDeviceQueue(usual);
 }

@@ -28,6 +28,7 @@ import { corsOfRefusal, isHealthCheck, isProbe, respondOpen } from "../http/open
 import type { OpenTargets } from "../http/open-routes.ts";
 import { unlessProgressing } from "../http/request-timeout.ts";
 import { SessionLimit } from "../sessions/session-limit.ts";
+import { ArrivingDevices } from "./arriving-devices.ts";
 import { EarlyRequests } from "./early-requests.ts";
 import { isSessionRequest } from "./http-sessions.ts";
 import { LateRequests } from "./late-requests.ts";
@@ -50,6 +51,7 @@ export class Listener {
   readonly #server: Server;
   readonly #tls: ProtocolSniffer;
   readonly #upgrades = new Upgrades();
+  readonly #arrivals = new ArrivingDevices();
   readonly #early: EarlyRequests;
   readonly #requests: LateRequests;
   readonly #files: FileLimit;
@@ -215,6 +217,7 @@ export class Listener {
   }
 
   #onConnection(socket: Socket): void {
+    this.#arrivals.noteConnection(socket);
     const admitted = this.#files.admits();
     const isFull = ++this.#connections > this.#connectionsMax || admitted === "nobody";
     if (isFull) (this.#pending.evict(REQUEST_GRACE_MS) ?? socket).destroy();
@@ -232,8 +235,9 @@ export class Listener {
     // A client that syncs over HTTP always has a poll open, and reconnects by itself.
     if (isSessionRequest(request.method, target.search)) this.#requests.delete(tcp);
     else this.#requests.add(tcp, response);
-    if (this.#early.isStarting && !isProbe(request)) this.#early.hold(() => this.#respond(request, response, target));
-    else this.#respond(request, response, target);
+    const respond = (): void => this.#respond(request, response, target);
+    if (this.#early.isStarting && !isProbe(request)) this.#early.hold(respond);
+    else this.#arrivals.admit(tcp, target, respond);
   }
 
   #respond(request: IncomingMessage, response: ServerResponse, target: Target): void {

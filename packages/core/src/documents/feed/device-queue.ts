@@ -8,6 +8,8 @@
  * 3. A poll that is answered later carries more changes, and its device asks less often. Polls therefore get only a part
  *    of the idle time, and overload makes devices later instead of filling the thread.
  * 4. The two kinds alternate. Within each, spaces take turns, then their prefixes, and then those prefixes' users.
+ * 5. Node accepts one connection in each iteration of the event loop. While connections are arriving, as after a
+ *    failover, turns therefore stand back, so that a writer or a health check does not wait long behind them.
  *
  * The number of open requests bounds the queue.
  */
@@ -16,8 +18,11 @@ import type { Wait } from "../../base/concurrency/waits.ts";
 import { setImmediate, setTimeout } from "../../base/time/background.ts";
 import { idleMs, performance } from "../../base/time/performance.ts";
 import {
+  ACCEPTING_MS_MAX,
   BUSY_SHARE,
   LOAD_MEMORY_MS,
+  LOAD_SHARE,
+  LOAD_SPAN_MS,
   POLL_BURST_MS,
   POLL_FLOOR_SHARE,
   POLL_IDLE_SHARE,
@@ -54,13 +59,18 @@ export class DeviceQueue {
   #running: { readonly kind: TurnKind; readonly beganMs: number } | undefined;
   #lastRound = { endedMs: 0, idleMs: 0 };
   #loadedUntilMs = 0;
+  /** The time that polls have taken since the span began. */
+  #span = { beganMs: 0, pollMs: 0 };
+  #hasNewConnection = false;
+  /** Set while the rounds give no turns, because connections are arriving. */
+  #acceptingSinceMs: number | undefined;
   #isPlanned = false;
 
   constructor(time: ThreadTime) {
     this.#time = time;
   }
 
-  /** Whether polls have recently wanted more time than there was. */
+  /** Whether polls have recently taken much time, or wanted more than there was. */
   get isLoaded(): boolean {
     return this.#time.nowMs() < this.#loadedUntilMs;
   }
@@ -69,24 +79,41 @@ export class DeviceQueue {
     return this.#waiting.poll.size + this.#waiting.transfer.size;
   }
 
+  get hasWaiting(): boolean {
+    return this.size > 0;
+  }
+
+  noteConnection(): void {
+    this.#hasNewConnection = true;
+  }
+
   whenTurn(kind: TurnKind, lane: Lane): Wait {
     return (wake) => {
       this.#waiting[kind].add(lane, wake);
-      if (!this.#isPlanned) this.#planRound();
+      if (!this.#isPlanned) this.#start();
       return () => this.#waiting[kind].delete(lane, wake);
     };
   }
 
+  #start(): void {
+    this.#isPlanned = true;
+    this.#lastKind = "transfer";
+    this.#planRound();
+  }
+
   /** Each turn has a callback of its own, so that its promises have settled when the next one reads the clock. */
   #planRound(): void {
-    this.#isPlanned = true;
     this.#time.soon(() => this.#beginRound());
     for (let left = Math.min(this.size, ROUND_TURNS_MAX); left > 1; left--) this.#time.soon(() => this.#giveTurn());
     this.#time.soon(() => this.#endRound());
   }
 
   #beginRound(): void {
-    const passedMs = Math.max(0, this.#time.nowMs() - this.#lastRound.endedMs);
+    const nowMs = this.#time.nowMs();
+    const sinceMs = this.#acceptingSinceMs ?? nowMs;
+    this.#acceptingSinceMs = this.#hasNewConnection && nowMs - sinceMs < ACCEPTING_MS_MAX ? sinceMs : undefined;
+    this.#hasNewConnection = false;
+    const passedMs = Math.max(0, nowMs - this.#lastRound.endedMs);
     const idledMs = Math.max(0, this.#time.idleMs() - this.#lastRound.idleMs);
     const busyMs = Math.max(0, passedMs - idledMs);
     this.#creditPolls(idledMs * POLL_IDLE_SHARE + passedMs * POLL_FLOOR_SHARE);
@@ -97,7 +124,7 @@ export class DeviceQueue {
 
   #giveTurn(): void {
     this.#chargeTurn();
-    const kind = this.#allowanceMs > 0 ? this.#nextKind() : undefined;
+    const kind = this.#allowanceMs > 0 && this.#acceptingSinceMs === undefined ? this.#nextKind() : undefined;
     if (kind === undefined) return;
     this.#lastKind = kind;
     this.#running = { kind, beganMs: this.#time.nowMs() };
@@ -128,7 +155,15 @@ export class DeviceQueue {
     const usedMs = Math.min(this.#time.nowMs() - beganMs, ROUND_MS_MAX);
     this.#allowanceMs -= usedMs;
     // Transfers use time that would otherwise be idle, and must not take the polls' part of it.
-    this.#creditPolls(kind === "poll" ? -usedMs : usedMs * POLL_IDLE_SHARE);
+    if (kind === "transfer") this.#creditPolls(usedMs * POLL_IDLE_SHARE);
+    else this.#chargePolls(beganMs, usedMs);
+  }
+
+  #chargePolls(nowMs: number, usedMs: number): void {
+    this.#pollCreditMs -= usedMs;
+    if (nowMs - this.#span.beganMs >= LOAD_SPAN_MS) this.#span = { beganMs: nowMs, pollMs: 0 };
+    this.#span.pollMs += usedMs;
+    if (this.#span.pollMs > LOAD_SHARE * LOAD_SPAN_MS) this.#loadedUntilMs = nowMs + LOAD_MEMORY_MS;
   }
 
   #creditPolls(ms: number): void {

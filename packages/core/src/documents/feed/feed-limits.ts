@@ -18,14 +18,20 @@ export const BUSY_SHARE = 1 / 3;
  * The time that polls get for each millisecond in which the main thread is idle, and for each that passes. The request
  * that follows an answer costs about as much again. Higher: changes arrive sooner under load, and take more processor time.
  */
-export const POLL_IDLE_SHARE = 1 / 3;
+export const POLL_IDLE_SHARE = 1 / 2;
 export const POLL_FLOOR_SHARE = 0.05;
 /** The time that polls can save up. It lets one change reach about a thousand devices without a pause. */
 export const POLL_BURST_MS = 250;
 /** The pause of polls that have used up their time. */
 export const POLL_PAUSE_MS = 4;
-/** The peer counts as loaded for this long after polls have had to pause. */
+/** The peer is loaded if polls have to pause, or if their turns take this share of such a time span. It stays so for a while. */
+export const LOAD_SHARE = 0.08;
+export const LOAD_SPAN_MS = 2_000;
 export const LOAD_MEMORY_MS = 30_000;
+/** While connections keep arriving, devices get their turns only this often. Lower: a new connection waits longer. */
+export const ACCEPTING_MS_MAX = 50;
+/** The longest that the first request of a returning device waits before it is authenticated. It gets no heartbeat yet. */
+export const ARRIVAL_WAIT_MS_MAX = 2_000;
 /** Under load, how long a list's poll stays open while its documents are only edited. */
 export const LIST_GATHER_MS = 2_000;
 

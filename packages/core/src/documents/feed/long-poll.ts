@@ -40,7 +40,7 @@ export class LongPoll {
   async mayContinue(): Promise<boolean> {
     if (!this.#turns.isOver) return true;
     if (!this.#isLate) await this.#turns.next("transfer", this.#whenLate);
-    else if (this.#timer !== undefined && deviceQueue().size > 0) return false;
+    else if (this.#timer !== undefined && deviceQueue().hasWaiting) return false;
     else await this.#turns.next("transfer");
     return true;
   }

@@ -4,7 +4,7 @@ import { createCounters } from "../../../src/base/monitoring/counters.ts";
 import { Problems } from "../../../src/base/monitoring/problems.ts";
 import { DeviceQueue } from "../../../src/documents/feed/device-queue.ts";
 import { LATE_LASTING_MS, LATE_TURN_MS, LOAD_MEMORY_MS, ON_TIME_MS } from "../../../src/documents/feed/feed-limits.ts";
-import { POLL_BURST_MS, ROUND_MS_MAX } from "../../../src/documents/feed/feed-limits.ts";
+import { ACCEPTING_MS_MAX, POLL_BURST_MS, ROUND_MS_MAX } from "../../../src/documents/feed/feed-limits.ts";
 import { WaitingDevices } from "../../../src/documents/feed/waiting-devices.ts";
 
 const [SHOP, OFFICE] = [{}, {}];
@@ -76,8 +76,8 @@ describe("the queue of devices", () => {
 
   it.each([
     { kinds: ["transfer"], otherMs: 0, poll: [0, 0], transfer: [0.99, 1.01] },
-    { kinds: ["poll"], otherMs: 0, poll: [0.25, 0.3], transfer: [0, 0] },
-    { kinds: ["poll", "transfer"], otherMs: 0, poll: [0.2, 0.3], transfer: [0.7, 0.8] },
+    { kinds: ["poll"], otherMs: 0, poll: [0.3, 0.4], transfer: [0, 0] },
+    { kinds: ["poll", "transfer"], otherMs: 0, poll: [0.3, 0.4], transfer: [0.6, 0.7] },
     { kinds: ["transfer"], otherMs: 0.5, poll: [0, 0], transfer: [0.24, 0.26] },
     { kinds: ["poll"], otherMs: 0.5, poll: [0.04, 0.06], transfer: [0, 0] },
     { kinds: ["poll", "transfer"], otherMs: 50, poll: [0.02, 0.06], transfer: [0.02, 0.06] },
@@ -94,7 +94,21 @@ describe("the queue of devices", () => {
     },
   );
 
-  it("[DEV2] never pauses while there is time to spare, and counts as loaded only after a pause", () => {
+  it("[DEV1] stands back while connections arrive, but not for long", () => {
+    const thread = new Thread();
+    thread.crowd("transfer", 100);
+    const accept = (count) => {
+      for (let left = count; left > 0; left--) {
+        thread.queue.noteConnection();
+        thread.run(1, 1);
+      }
+      return thread.used.transfer;
+    };
+    expect(accept(ACCEPTING_MS_MAX)).toBe(0);
+    expect(accept(2)).toBe(ROUND_MS_MAX);
+  });
+
+  it("[DEV2] never pauses while there is time to spare, and counts as loaded only while polls take much of it", () => {
     const thread = new Thread();
     const answer = (count) => {
       const beganMs = thread.now;
@@ -104,9 +118,9 @@ describe("the queue of devices", () => {
       thread.run(3_000);
       return lastMs - beganMs;
     };
-    expect([answer(200), answer(200), thread.queue.isLoaded]).toEqual([200, 200, false]);
+    expect([answer(150), answer(150), thread.queue.isLoaded]).toEqual([150, 150, false]);
+    expect([answer(200), thread.queue.isLoaded]).toEqual([200, true]);
     expect(answer(500)).toBeGreaterThan(500);
-    expect(thread.queue.isLoaded).toBe(true);
     thread.run(LOAD_MEMORY_MS);
     expect(thread.queue.isLoaded).toBe(false);
   });

@@ -18,7 +18,7 @@ export async function startWithDevices(options = {}) {
     leaving.push(abort);
     const headers = { authorization: `Bearer ${user}`, "content-type": "application/json" };
     const url = `http://127.0.0.1/changes?${new URLSearchParams(query).toString()}`;
-    const device = { lines: [], isAnswered: false, leave: () => abort.abort(), answer: undefined };
+    const device = { lines: [], isAnswered: false, leave: () => abort.abort() };
     const read = async () => {
       const init = { method, headers, signal: abort.signal, ...(body && { body: JSON.stringify(body) }) };
       const response = await peer.fetch(new Request(url, init));
@@ -28,8 +28,7 @@ export async function startWithDevices(options = {}) {
       const records = device.lines.flatMap((line) => line.records ?? []);
       return { status: response.status, ...device.lines.at(-1), records, names: records.map(({ name }) => name) };
     };
-    device.answer = read().catch((error) => ({ failure: error }));
-    return device;
+    return Object.assign(device, { answer: read().catch((error) => ({ failure: error })) });
   };
   const pull = (body, { prefix = "a/", waitMs = 60_000, user = "ann" } = {}) =>
     send("POST", { prefix, waitMs }, body, user);

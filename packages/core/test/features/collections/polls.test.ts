@@ -9,6 +9,7 @@ import { SelectionSet } from "../../../src/features/collections/pull/selection-s
 import { CursorCipher } from "../../../src/http/prefix-cursors.ts";
 import { SqliteStore } from "../../../src/store/sqlite-store.ts";
 import { until } from "../../peers.ts";
+import { ask } from "../../spaces/hosts.ts";
 import { numbered, recordsOf } from "../records/requests.ts";
 import { startWithDevices, stopQueue } from "./devices.ts";
 
@@ -196,6 +197,16 @@ describe("while the queue gives no turns", () => {
       const rest = await pull({ since: [cursor], ...bodies[at] }, { waitMs: 0 }).answer;
       expect([...names, ...rest.names]).toEqual(["a/1"]);
     }
+  });
+
+  it("[DEV1] a health check passes the devices that have just connected", async () => {
+    const { peer } = await startWithDevices();
+    const { queue, open } = stopQueue();
+    const device = ask(peer.url, "GET", "/changes?prefix=a/&updates=false&waitMs=0");
+    await until(() => queue.size === 1);
+    expect((await ask(peer.url, "GET", "/readyz")).status).toBe(200);
+    open();
+    expect((await device).status).toBe(200);
   });
 
   it("[DEV1] a device that leaves gives up its place", async () => {
