@@ -14,8 +14,8 @@ class Thread {
   idle = 1_000;
   readonly used = { poll: 0, transfer: 0 };
   longestIterationMs = 0;
-  #soon = [];
-  #timers = [];
+  readonly #soon = [];
+  readonly #timers = [];
   readonly queue = new DeviceQueue({
     nowMs: () => this.now,
     idleMs: () => this.idle,

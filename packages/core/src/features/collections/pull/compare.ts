@@ -35,7 +35,10 @@ export async function* compare(context: PullContext, request: Compare): AsyncGen
   }
   const listing = next.value;
   collections.large.note(prefix, conditions, listing.living);
-  if (listing.living <= RECORDS_MAX) return yield* withHeartbeat(sendDifference(context, request, listing));
+  if (listing.living <= RECORDS_MAX) {
+    yield* withHeartbeat(sendDifference(context, request, listing));
+    return;
+  }
   const error = new TooManyRecordsError(prefix);
   if (conditions.length === 0 && !hasBegun) throw error;
   if (!hasWhere) collections.large.oweRefusal(prefix, caller.user);
