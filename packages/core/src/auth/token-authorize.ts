@@ -48,6 +48,8 @@ export function authorizeByToken(options: TokenOptions): Authorize {
     hostOf(request)?.attach(set);
     if (token === undefined) return { refusal: "a token is required" };
     if (token.length > TOKEN_LENGTH_MAX) return { refusal: `the token has more than ${TOKEN_LENGTH_MAX} characters` };
+    // A program that wraps this function may pass on whatever its parser of cookies or parameters has returned.
+    if (typeof token !== "string") return { refusal: "malformed token" };
     const verified = await set.tokens.verify(token, clock());
     if ("refusal" in verified) return verified;
     const { claims, issuer } = verified;

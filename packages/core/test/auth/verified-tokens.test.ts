@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { LONG } from "@yarrow/testing/rounds";
+import type { Authorize } from "../../src/api/auth.ts";
 import { createApplicationKey } from "../../src/auth/application-key.ts";
 import { IssuerSet } from "../../src/auth/issuer-set.ts";
 import { signToken } from "../../src/auth/sign-token.ts";
@@ -48,7 +49,7 @@ async function startWithProvider(signer) {
 }
 
 it("[AUT91] a signature is verified once, while authorize, rights and revocations apply to each request", async () => {
-  const authorize = vi.fn(authorizeByToken({ issuers }));
+  const authorize = vi.fn<Authorize>(authorizeByToken({ issuers }));
   const peer = await startPeer({ authorize });
   const token = await tokenOf("ann");
   const verify = watchVerifications();
@@ -81,6 +82,14 @@ it("[AUT91] the claims of a known token are refused with another signature", asy
   const forged = token.replace(/[^.]+$/, foreign.split(".")[2]);
   expect(await statusOf(peer, token)).toBe(200);
   expect(await statusOf(peer, forged)).toBe(401);
+});
+
+it("[AUT91] a known token is malformed if it is not passed as a string", async () => {
+  const authorize = authorizeByToken({ issuers });
+  const ask = (token) => authorize({ request: { headers: {} }, name: "team/a", token });
+  const token = await tokenOf("ann");
+  expect(await ask(token)).toMatchObject({ user: "ann" });
+  for (const other of [[token], Buffer.from(token)]) expect(await ask(other)).toEqual({ refusal: "malformed token" });
 });
 
 it("[AUT91] a known token is refused once its key has left the file of issuers", LONG, async () => {
