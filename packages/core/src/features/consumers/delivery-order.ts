@@ -5,6 +5,7 @@
  * 1. The most urgent document starts first, so a flush or a new change does not wait for a scan or for retries.
  * 2. At regular turns the oldest reservation starts instead, so a scan ends however many changes arrive.
  * 3. Scans and retries leave the spare slots free, because their deliveries may hang.
+ * 4. With `hasFlushSlot`, one flush can always start, because the running deliveries may all be waiting for it.
  */
 import type { DocumentKey } from "@yarrow/protocol";
 import type { Queued } from "./backlog.ts";
@@ -18,6 +19,8 @@ type Priority = (typeof PRIORITIES)[number];
 export interface DeliveryOrderOptions {
   readonly concurrency: number;
   readonly spareSlots: number;
+  /** Whether a flush by name may exceed the concurrency by one. */
+  readonly hasFlushSlot?: boolean;
   /** Whether a flush waits for this document by name. */
   readonly isFlushed: (name: string) => boolean;
 }
@@ -72,15 +75,13 @@ export class DeliveryOrder {
   /** Gives a free slot to a granted document, which keeps it until `end`. */
   startNext(): Queued | undefined {
     const { concurrency, spareSlots } = this.#options;
-    if (this.#started.size >= concurrency) return undefined;
+    if (this.#started.size >= concurrency) return this.#startExtraFlush();
     const hasOnlySpare = [...this.#started.values()].filter(isBackground).length >= concurrency - spareSlots;
     const ready = [...this.#granted.values()].filter((one) => !hasOnlySpare || !isBackground(this.#priorityOf(one)));
     if (ready.length === 0) return undefined;
     this.#starts += 1;
     const next = this.#starts % CONSUMER_OLDEST_TURN === 0 ? ready[0]! : this.#mostUrgent(ready);
-    this.#granted.delete(next.key);
-    this.#started.set(next.key, this.#priorityOf(next));
-    return next;
+    return this.#start(next);
   }
 
   end(key: DocumentKey): void {
@@ -92,6 +93,19 @@ export class DeliveryOrder {
     const priority = this.#priorityOf(queued);
     for (const other of this.#granted.values()) if (this.#priorityOf(other) === priority) return true;
     return false;
+  }
+
+  #startExtraFlush(): Queued | undefined {
+    const { concurrency, hasFlushSlot } = this.#options;
+    if (hasFlushSlot !== true || this.#started.size > concurrency) return undefined;
+    const flushed = [...this.#granted.values()].find((queued) => this.#priorityOf(queued) === "flush");
+    return flushed && this.#start(flushed);
+  }
+
+  #start(queued: Queued): Queued {
+    this.#granted.delete(queued.key);
+    this.#started.set(queued.key, this.#priorityOf(queued));
+    return queued;
   }
 
   #mostUrgent(ready: readonly Queued[]): Queued {

@@ -115,6 +115,8 @@ export class Dispatcher {
   readonly #running = new Map<DocumentKey, { readonly abort: AbortController; readonly ended: Promise<void> }>();
   /** A closing peer has little time, which must not be spent on waiting for a search. */
   readonly #draining = new AbortController();
+  /** The rows that had failed before the close began, and how often. */
+  readonly #failuresAtClose = new WeakMap<Queued, number>();
   #takeOver: TakeOver | undefined;
   #phase: Phase | undefined;
   #heldBy: ConsumerStatus["heldBy"];
@@ -149,6 +151,7 @@ export class Dispatcher {
     this.#order = new DeliveryOrder({
       concurrency: options.concurrency,
       spareSlots: this.#isStore ? STORE_SPARE_SLOTS : 0,
+      hasFlushSlot: this.#isStore,
       isFlushed: (name) => this.#flushes.hasName(name),
     });
     if (options.takesOver) this.#takeOver = new TakeOver(this.#backlog);
@@ -253,6 +256,7 @@ export class Dispatcher {
     };
     const selects = (queued: Queued): boolean => name === undefined || queued.name === name;
     if (name !== undefined) this.#backlog.readAhead(name, this.#now());
+    if (name !== undefined && this.#isStore) this.#retryAtOnce(name);
     this.#schedule(0);
     await this.#flushes.wait({ through: this.#host.store.lastSequence(), name, selects }, timeoutMs, late, signal);
   }
@@ -260,12 +264,14 @@ export class Dispatcher {
   /** Delivers for a closing peer. Each document gets one attempt, because the cursor keeps the rest. Never rejects. */
   async drain(): Promise<void> {
     if (this.#state !== "running") return;
+    if (!this.#draining.signal.aborted && this.#isStore) this.#grantLastTries();
     this.#draining.abort();
     const drain = new Drain(this.#host.store);
     // Rows that always fail must not keep the last edits of other documents from being stored.
     const isDown = (queued: Queued): boolean => this.#breaker.isOpen && !(this.#isStore && queued.isLive);
-    const selects = (queued: Queued): boolean =>
-      queued.failures === 0 && this.#heldBy === undefined && !isDown(queued) && drain.owes(queued);
+    const hasTry = (queued: Queued): boolean =>
+      queued.failures === 0 ? !isDown(queued) : queued.failures === this.#failuresAtClose.get(queued);
+    const selects = (queued: Queued): boolean => hasTry(queued) && this.#heldBy === undefined && drain.owes(queued);
     this.#schedule(0);
     await this.#flushes.wait({ through: Infinity, selects }, CONSUMER_DRAIN_MS, stopped).catch(() => undefined);
   }
@@ -296,6 +302,22 @@ export class Dispatcher {
     this.#announcedMs = this.#running.size > 0 ? Date.now() : 0;
     this.#save(this.#now());
     if (this.#isStore) this.#warnOfUnstored();
+  }
+
+  /** The database may be back long before a row's delay has passed. */
+  #retryAtOnce(name: string): void {
+    const row = this.#host.store.readDocument(name);
+    const queued = row && this.#backlog.queue.get(row.key);
+    if (queued !== undefined && queued.failures > 0) queued.retryAt = 0;
+  }
+
+  /** The same at a close. These rows keep their failures, so that the last edits of other documents go first. */
+  #grantLastTries(): void {
+    for (const queued of this.#backlog.queue.values()) {
+      if (queued.failures === 0) continue;
+      this.#failuresAtClose.set(queued, queued.failures);
+      queued.retryAt = 0;
+    }
   }
 
   #warnOfUnstored(): void {
@@ -538,7 +560,8 @@ export class Dispatcher {
     this.#backlog.isDirty = true;
     queued.failures += 1;
     queued.failure = this.#lastFailure;
-    queued.retryAt = now + retryDelayMs(queued.failures);
+    const isRowAwaited = this.#isStore && this.#flushes.hasName(queued.name);
+    queued.retryAt = now + retryDelayMs(isRowAwaited ? 1 : queued.failures);
     this.#host.log({ level: "debug", message: "an event was not delivered; retrying later", fields });
     // These handlers are the peer's own code. A webhook's problem says all that there is to say, and `store` logs itself.
     if (fields.group === WEBHOOK_GROUP || this.#isStore) return;

@@ -28,6 +28,19 @@ describe("[HOOK20] the order of deliveries", () => {
     expect(namesOf(newOrder().toReserve(queue, () => true, keepsFailing))).toEqual(expected);
   });
 
+  test.each([
+    [false, ["live"]],
+    [true, ["live", "flushed"]],
+  ])("lets one flush exceed the concurrency only with a slot for it: %s", (hasFlushSlot, expected) => {
+    const isFlushed = (name) => name.startsWith("flushed");
+    const order = new DeliveryOrder({ concurrency: 1, spareSlots: 0, hasFlushSlot, isFlushed });
+    const started = ["live", "other", "flushed", "flushed too"].flatMap((name) => {
+      order.grant(entry(name));
+      return order.startNext() ?? [];
+    });
+    expect(namesOf(started)).toEqual(expected);
+  });
+
   test("gives a scan every fourth turn although a change is always waiting", () => {
     const order = newOrder();
     const queue = [entry("a", { isLive: false }), entry("b", { isLive: false }), entry("live")];

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { LONG } from "@yarrow/testing/rounds";
+import { schedulerOf } from "../../delays.ts";
 import { settle, startPeer, temporaryFolder, until } from "../../peers.ts";
 import { Table, type } from "./table.ts";
 
@@ -57,6 +58,46 @@ describe.each([
     await type(peer, " Wednesday");
     await peer.close();
     expect(table.text()).toBe("Monday Tuesday Wednesday");
+  });
+});
+
+describe("[ROW17] after an outage", () => {
+  /** After six failures, the next try is at least 16 s away. */
+  async function startAfterOutage() {
+    const table = new Table();
+    const peer = await table.startPeer();
+    table.beforeStore = fail;
+    await type(peer, "Monday");
+    for (let failures = 1; failures <= 6; failures++) {
+      await until(() => statusOf(peer).waiting === 1);
+      schedulerOf(peer).advance(60_000);
+      await until(() => statusOf(peer).failures >= failures);
+    }
+    return { table, peer };
+  }
+
+  test("a flush tries the row at once, and again while it waits", LONG, async () => {
+    const { table, peer } = await startAfterOutage();
+    table.beforeStore = () => {
+      table.beforeStore = () => {};
+      fail();
+    };
+    await peer.flush("page", { timeoutMs: 15_000 });
+    expect(table.text()).toBe("Monday");
+  });
+
+  test("a close stores the row", async () => {
+    const { table, peer } = await startAfterOutage();
+    table.beforeStore = () => {};
+    await peer.close();
+    expect(table.text()).toBe("Monday");
+  });
+
+  test("a close tries a row that still fails only once", async () => {
+    const { table, peer } = await startAfterOutage();
+    table.requests.length = 0;
+    await peer.close();
+    expect(table.calls).toEqual(["store page"]);
   });
 });
 
