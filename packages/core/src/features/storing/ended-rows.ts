@@ -21,8 +21,35 @@ import type { FilledRow, Row } from "../loading/row.ts";
 import { hashRevision } from "./row-memory.ts";
 import type { RowParts } from "./row-parts.ts";
 
+/** The log has the reason of each removal, and the reference explains them. */
+export type RemovalReason = "late-store" | "no-revision" | "unread" | "same-row" | "same-content" | "same-document";
+
 /** `remove`: `store` gets the deletion. `gone`: the deleted row no longer exists. `unknown`: it may be a later row. */
-type Fate = "remove" | "gone" | "unknown";
+type Fate =
+  | { readonly action: "remove"; readonly reason: RemovalReason }
+  | { readonly action: "gone"; readonly reason: "absence-recorded" | "call-saw-no-row" | "cleared" }
+  | { readonly action: "unknown"; readonly reason: "other-row" };
+
+interface Clues {
+  /** See invariant 5. */
+  readonly isLateStore: boolean;
+  readonly isAbsenceRecorded: boolean;
+  /** `none`: the answer has no revision. */
+  readonly row: "none" | "blank" | "filled";
+  readonly call: "did-not-read" | "saw-no-row" | "saw-row";
+  /** Compares the row with the one that the call saw, which takes a worker. */
+  readonly compare: () => Promise<Comparison>;
+}
+
+interface Comparison {
+  /** The revision and the bytes are equal. */
+  readonly isSameRow: boolean;
+  readonly isSameContent: boolean;
+  /** One of the row's clients has written to a deleted document of this name. */
+  readonly hasEndedWriter: boolean;
+  /** This peer knows that the call has not succeeded; see invariant 3. */
+  readonly isUnsettled: boolean;
+}
 
 /** What a deleting call knows after it has read the row, which is undefined if it was refused. */
 export async function factsOf(parts: RowParts, name: string, row: Row | undefined): Promise<RowFact[]> {
@@ -33,22 +60,44 @@ export async function factsOf(parts: RowParts, name: string, row: Row | undefine
   return ["read", `caller ${parts.store.readPeerId()}`, content, ...exact];
 }
 
-export async function fateOf(parts: RowParts, document: NamedIncarnation, row: Row): Promise<Fate> {
+export async function fateOf(clues: Clues): Promise<Fate> {
+  const { row, call } = clues;
+  if (clues.isLateStore) return { action: "remove", reason: "late-store" };
+  if (clues.isAbsenceRecorded) return { action: "gone", reason: "absence-recorded" };
+  // An application that only mirrors documents never shows a row.
+  if (row === "none") return { action: "remove", reason: "no-revision" };
+  if (call === "saw-no-row") return { action: "gone", reason: "call-saw-no-row" };
+  if (call === "did-not-read") return { action: "remove", reason: "unread" };
+  const { isSameRow, isSameContent, hasEndedWriter, isUnsettled } = await clues.compare();
+  if (isSameRow) return { action: "remove", reason: "same-row" };
+  if (row === "blank" && !isSameContent) return { action: "gone", reason: "cleared" };
+  if (isUnsettled && isSameContent) return { action: "remove", reason: "same-content" };
+  if (isUnsettled && hasEndedWriter) return { action: "remove", reason: "same-document" };
+  return { action: "unknown", reason: "other-row" };
+}
+
+/** Gathers what this peer knows about a row and the name's latest deletion. */
+export function cluesOf(parts: RowParts, document: NamedIncarnation, row: Row): Clues {
   const { store } = parts;
   const deletion = lastDeletion(document);
   const has = (fact: RowFact): boolean => hasFact(store, deletion, fact);
-  if (isLateStore(parts, document, row)) return "remove";
-  if (isAbsenceRecorded(store, deletion)) return "gone";
-  // An application that only mirrors documents never shows a row.
-  if (row.revision === undefined) return "remove";
-  if (has("absent")) return "gone";
-  if (!has("read")) return "remove";
-  const content = await contentFact(parts, document.name, row);
-  if (row.kind !== "empty" && has(rowFact(row, content))) return "remove";
-  const hasSeenContent = has(content);
-  if (row.kind === "empty" && !hasSeenContent) return "gone";
-  const isUnsettled = has(`caller ${store.readPeerId()}`) || parts.incarnationOf(owedRecord(deletion)) > 0;
-  return isUnsettled && (hasSeenContent || endedWriters(parts, document.name, row) !== "none") ? "remove" : "unknown";
+  const existing = row.kind === "empty" ? "blank" : "filled";
+  const reading = has("read") ? "saw-row" : "did-not-read";
+  return {
+    isLateStore: isLateStore(parts, document, row),
+    isAbsenceRecorded: isAbsenceRecorded(store, deletion),
+    row: row.revision === undefined ? "none" : existing,
+    call: has("absent") ? "saw-no-row" : reading,
+    compare: async () => {
+      const content = await contentFact(parts, document.name, row);
+      return {
+        isSameRow: row.kind !== "empty" && has(rowFact(row, content)),
+        isSameContent: has(content),
+        hasEndedWriter: endedWriters(parts, document.name, row) !== "none",
+        isUnsettled: has(`caller ${store.readPeerId()}`) || parts.incarnationOf(owedRecord(deletion)) > 0,
+      };
+    },
+  };
 }
 
 /** Whether the application may still have the row from before the name's latest deletion. */

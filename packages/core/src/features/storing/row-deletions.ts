@@ -17,7 +17,8 @@ import { LineageReader } from "../lineage/destinations.ts";
 import { isRefusal } from "../loading/hook-calls.ts";
 import { ABSENCE_ROUND_MS, STORE_TRIES_MAX } from "../loading/load-limits.ts";
 import type { FilledRow, Row } from "../loading/row.ts";
-import { fateOf, isLateStore, owesDeletion } from "./ended-rows.ts";
+import { cluesOf, fateOf, isLateStore, owesDeletion } from "./ended-rows.ts";
+import type { RemovalReason } from "./ended-rows.ts";
 import type { Attempt, Occasion, RowParts } from "./row-parts.ts";
 import { notStored } from "./row-writer.ts";
 import type { RowWriter } from "./row-writer.ts";
@@ -28,6 +29,15 @@ export interface Deletion extends Occasion {
   readonly storeRenamed: (to: string, row: FilledRow | undefined) => Promise<void>;
 }
 
+interface Removal {
+  readonly name: string;
+  readonly row: Row;
+  readonly type: StoreDeletion["type"];
+  readonly reason: RemovalReason;
+}
+
+const REMOVED = "store has handled a deletion, and the row is gone";
+const REMOVED_LATE = "a row was removed late, by store or by your backend, after the call that deleted its document";
 const REMAINS = "its row remains after a deletion; remove the row, or call reset to take it";
 
 /** Records that the row from before the name's latest deletion is gone. */
@@ -72,9 +82,9 @@ export async function removeRow(
   const last = memory.lastStore(name);
   let row: Row | undefined = first;
   for (let tries = 0; row !== undefined; tries++) {
-    const fate = await fateOf(parts, document, row);
-    if (fate === "gone") break;
-    if (fate === "unknown" || tries === STORE_TRIES_MAX) throw notStored(name, REMAINS);
+    const fate = await fateOf(cluesOf(parts, document, row));
+    if (fate.action === "gone") break;
+    if (fate.action === "unknown" || tries === STORE_TRIES_MAX) throw notStored(name, REMAINS);
     for (const to of renamedTo(parts, document, row))
       await deletion.storeRenamed(to, row.kind === "empty" ? undefined : row);
     const isLate = isLateStore(parts, document, row);
@@ -86,7 +96,8 @@ export async function removeRow(
       ? memory.lastStore(name)!.incarnation < erasure.incarnation
       : erasure.incarnation > 0 && !isAbsenceRecorded(store, erasure);
     const mayHaveMissedInsert = isLate && row.revision === undefined;
-    row = await removeOnce(parts, name, row, isErasure ? "document.erase" : "document.delete", deletion);
+    const type = isErasure ? "document.erase" : "document.delete";
+    row = await removeOnce(parts, { name, row, type, reason: fate.reason }, deletion);
     if (mayHaveMissedInsert) row = await readLateInsert(parts, document, deletion);
   }
   // A store that has finished meanwhile may be a late one, and that of a new document is still needed.
@@ -103,22 +114,21 @@ export function unlessRefused(error: unknown): undefined {
 /** Resolves to the row if it still has content. */
 async function removeOnce(
   { calls, log }: RowParts,
-  name: string,
-  row: Row,
-  type: StoreDeletion["type"],
+  { name, row, type, reason }: Removal,
   deletion: Deletion,
 ): Promise<FilledRow | undefined> {
   await deletion.rows.remove(name, row, type, deletion);
-  if (row.revision === undefined) return undefined;
   let left: FilledRow | undefined;
   try {
+    if (row.revision === undefined) return undefined;
     const after = await calls.read(name, deletion.signal).catch(unlessRefused);
     left = after?.kind === "empty" ? undefined : after;
     return left;
   } finally {
-    if (left === undefined && deletion.isInCall?.() !== true) {
-      const message = "a row was removed late, by store or by your backend, after the call that deleted its document";
-      log({ level: "warn", message, fields: { name, revision: row.revision } });
+    if (left === undefined) {
+      const fields = { name, revision: row.revision, reason };
+      const isLate = row.revision !== undefined && deletion.isInCall?.() !== true;
+      log(isLate ? { level: "warn", message: REMOVED_LATE, fields } : { level: "info", message: REMOVED, fields });
     }
   }
 }
