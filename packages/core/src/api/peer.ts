@@ -302,7 +302,8 @@ export interface Peer<Doc = Y.Doc, Listen = any>
   ready(options?: { readonly timeoutMs?: number; readonly signal?: AbortSignal }): Promise<void>;
   /**
    * Stops accepting connections, finishes work in progress, closes every session with code 1012, and closes the store.
-   * Consumers and the webhook first get up to five seconds for their waiting events.
+   * Consumers and the webhook first get up to five seconds for their waiting events. With `store`, so do the deletions
+   * that have been called.
    *
    * An `ephemeral` peer also waits until another writer has stored all of its data. Errors: YARROW_HANDOVER_FAILED if none
    * has confirmed that by the deadline. The peer is then closed too, and its folder is intact.

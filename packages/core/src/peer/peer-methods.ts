@@ -6,6 +6,7 @@ import type { Peer } from "../api/peer.ts";
 import { VERIFY_TIMEOUT_MS } from "../base/limits.ts";
 import { waitUntilReady } from "../base/concurrency/wait-until-ready.ts";
 import type { Awaited } from "../base/concurrency/wait-until-ready.ts";
+import { afterDeletions } from "./call-order.ts";
 import { compactPeer } from "./compact-peer.ts";
 import { checkPageLimit, listDocuments } from "../documents/document-detail.ts";
 import { LiveDocument } from "../documents/document-handle.ts";
@@ -44,12 +45,16 @@ export function createPeerMethods(running: PeerContext): Peer {
     ...createRoutedMethods((method, operation, args) => {
       running.enter(operation, args[0], args[1]);
       running.arrival.checkCall(method, args);
-      const loading = services.features.loader?.loadFor(operation, args);
-      if (loading === undefined) return callMethod(methods, method, args);
-      return loading.then(() => {
+      const { loader, rows } = services.features;
+      if (loader === undefined) return callMethod(methods, method, args);
+      const call = (): unknown => {
         running.enter(operation, args[0], args[1]);
         return callMethod(methods, method, args);
-      });
+      };
+      const loadAndCall = (): unknown => loader.loadFor(operation, args)?.then(call) ?? call();
+      return rows !== undefined && operation.writes
+        ? afterDeletions(rows, operation, args, loadAndCall)
+        : loadAndCall();
     }),
     peerId: store.readPeerId(),
     processId: parts.processId,

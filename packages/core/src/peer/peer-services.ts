@@ -185,6 +185,7 @@ export class PeerServices {
       committed: () => this.loop.committed(),
       isOnlyLoaded: (...state) => this.features.loader?.states.isOnlyLoaded(...state) ?? false,
       deletionHandled: (name) => this.features.loader?.noteDeletion(name),
+      pendingDeletions: () => this.features.rows?.pendingDeletions.wait(),
       names,
       awareness: this.handleHost,
       problems: this.problems,

@@ -30,6 +30,10 @@ export interface Operation {
   readonly skipsLoad?: true;
   /** The operation also asks the `load` hook about a document that the peer has. */
   readonly reloads?: true;
+  /** The operation changes the documents that it names, so it waits for earlier deletions of them. */
+  readonly writes?: true;
+  /** Later writes wait from the moment of the call. Those after a rename wait only once its documents are loaded. */
+  readonly deletes?: true;
   /** The operation would start a new document under a deleted name, so a row that has returned is loaded first. */
   readonly edits?: true;
   /** The position of the options that hold `prefix`. */
@@ -45,38 +49,39 @@ export type Method = keyof {
 };
 
 export const OPERATIONS = {
-  open: { scope: "name", reloads: true, edits: true },
+  open: { scope: "name", writes: true, reloads: true, edits: true },
   show: { scope: "name", routes: ["GET /documents/{name}"] },
   read: { scope: "name" },
   record: { scope: "name" },
   write: {
     scope: "name",
+    writes: true,
     edits: true,
     routes: ["PUT /documents/{name}", "PATCH /documents/{name}", "POST /stream/{name}", "PUT /import/{name}"],
   },
-  seed: { scope: "name", skipsLoad: true },
-  importUpdate: { scope: "name", skipsLoad: true },
-  importState: { scope: "name", skipsLoad: true, routes: ["POST /import/{name}"] },
-  delete: { scope: "name", skipsLoad: true, routes: ["DELETE /documents/{name}"] },
-  erase: { scope: "name", skipsLoad: true, routes: ["POST /erase/{name}"] },
+  seed: { scope: "name", writes: true, skipsLoad: true },
+  importUpdate: { scope: "name", writes: true, skipsLoad: true },
+  importState: { scope: "name", writes: true, skipsLoad: true, routes: ["POST /import/{name}"] },
+  delete: { scope: "name", writes: true, deletes: true, skipsLoad: true, routes: ["DELETE /documents/{name}"] },
+  erase: { scope: "name", writes: true, deletes: true, skipsLoad: true, routes: ["POST /erase/{name}"] },
   flush: { scope: "name", skipsLoad: true, routes: ["POST /flush/{name}"] },
-  reset: { scope: "name", routes: ["POST /reset/{name}"] },
-  copy: { scope: "name", hasTarget: true, routes: ["POST /copy/{name}"] },
-  rename: { scope: "name", hasTarget: true, routes: ["POST /rename/{name}"] },
+  reset: { scope: "name", writes: true, routes: ["POST /reset/{name}"] },
+  copy: { scope: "name", writes: true, hasTarget: true, routes: ["POST /copy/{name}"] },
+  rename: { scope: "name", writes: true, hasTarget: true, routes: ["POST /rename/{name}"] },
   renamedTo: { scope: "name", skipsLoad: true, routes: ["GET /rename/{name}"] },
   history: { scope: "name", routes: ["GET /history/{name}"] },
-  revert: { scope: "name", routes: ["POST /revert/{name}"] },
-  saveVersion: { scope: "name", routes: ["POST /versions/{name}"] },
+  revert: { scope: "name", writes: true, routes: ["POST /revert/{name}"] },
+  saveVersion: { scope: "name", writes: true, routes: ["POST /versions/{name}"] },
   versions: { scope: "name", routes: ["GET /versions/{name}"] },
   openVersion: { scope: "name" },
-  restoreVersion: { scope: "name" },
-  removeVersion: { scope: "name", routes: ["DELETE /versions/{name}"] },
-  addFile: { scope: "name", routes: ["POST /files/{name}", "POST /uploads/{name}"] },
+  restoreVersion: { scope: "name", writes: true },
+  removeVersion: { scope: "name", writes: true, routes: ["DELETE /versions/{name}"] },
+  addFile: { scope: "name", writes: true, routes: ["POST /files/{name}", "POST /uploads/{name}"] },
   files: { scope: "name", skipsLoad: true, routes: ["GET /files/{name}"] },
   readFile: { scope: "name", skipsLoad: true },
-  removeFile: { scope: "name", skipsLoad: true, routes: ["DELETE /files/{name}"] },
-  restoreConflict: { scope: "name", skipsLoad: true, routes: ["POST /conflicts/{name}"] },
-  dismissConflict: { scope: "name", skipsLoad: true, routes: ["DELETE /conflicts/{name}"] },
+  removeFile: { scope: "name", writes: true, skipsLoad: true, routes: ["DELETE /files/{name}"] },
+  restoreConflict: { scope: "name", writes: true, skipsLoad: true, routes: ["POST /conflicts/{name}"] },
+  dismissConflict: { scope: "name", writes: true, skipsLoad: true, routes: ["DELETE /conflicts/{name}"] },
   authors: { scope: "name", routes: ["GET /authors/{name}"] },
   broadcastStateless: { scope: "name", skipsLoad: true, isSync: true, isBestEffort: true },
   release: { scope: "stored-name", routes: ["POST /quarantine/{name}"] },
@@ -88,7 +93,7 @@ export const OPERATIONS = {
   search: { scope: "prefix", optionsAt: 1, routes: ["GET /search"] },
   records: { scope: "prefix", optionsAt: 0, isSync: true, routes: ["GET /records", "POST /records/find"] },
   // The method has no prefix, so a host chooses by the names of the records.
-  writeRecords: { scope: "prefix", routes: ["POST /records"] },
+  writeRecords: { scope: "prefix", writes: true, routes: ["POST /records"] },
   keptEdits: { scope: "prefix", optionsAt: 0, routes: ["GET /versions"] },
   conflicts: { scope: "prefix", optionsAt: 0, takesName: true, routes: ["GET /conflicts"] },
   dismissConflicts: { scope: "prefix", optionsAt: 0, routes: ["DELETE /conflicts"] },
@@ -128,7 +133,7 @@ export const OPERATIONS = {
 /** Operations that are not methods of `Peer`. */
 export const OTHER_OPERATIONS = {
   /** Merges an update, or appends a line. */
-  edit: { scope: "name", edits: true, routes: ["POST /documents/{name}"] },
+  edit: { scope: "name", writes: true, edits: true, routes: ["POST /documents/{name}"] },
   collection: { scope: "prefix", routes: ["POST /changes", "POST /documents"] },
   resumeUpload: {
     scope: "name",
@@ -179,6 +184,17 @@ export function createRoutedMethods(
     return [method, operation.isSync ? run : async (...args: unknown[]) => run(...args)];
   });
   return Object.fromEntries(methods) as Pick<Peer, RoutedMethod>;
+}
+
+/** The documents in the arguments of a method whose scope is `name`. */
+export function namesIn({ hasTarget }: Operation, args: readonly unknown[]): string[] {
+  return args.slice(0, hasTarget ? 2 : 1) as string[];
+}
+
+/** The signal in a method's options, which come last. */
+export function signalIn(args: readonly unknown[]): AbortSignal | undefined {
+  const given = (args.at(-1) as { readonly signal?: unknown } | null | undefined)?.signal;
+  return given instanceof AbortSignal ? given : undefined;
 }
 
 /** Calls a method with arguments that `createRoutedMethods` has passed on. */

@@ -1,15 +1,15 @@
 /**
  * A FIFO semaphore for jobs that tend to start at the same moment, such as the scheduled backups of all peers in a
- * process, or calls to the application. A job that runs for long gives up its slot and continues, so that it cannot hold
- * up the others. The caller bounds both the queue and the long jobs.
+ * process, or calls to the application. A job that runs for longer than `longMs`, if that is given, gives up its slot and
+ * continues, so that it cannot hold up the others. The caller bounds both the queue and the long jobs.
  */
 
 export class Slots {
-  readonly #longMs: number;
+  readonly #longMs: number | undefined;
   readonly #waiting = new Set<() => void>();
   #free: number;
 
-  constructor(count: number, longMs: number) {
+  constructor(count: number, longMs?: number) {
     this.#free = count;
     this.#longMs = longMs;
   }
@@ -24,7 +24,7 @@ export class Slots {
       if (isHeld) this.#passOn();
       isHeld = false;
     };
-    const timer = setTimeout(release, this.#longMs).unref();
+    const timer = this.#longMs === undefined ? undefined : setTimeout(release, this.#longMs).unref();
     try {
       return await job();
     } finally {

@@ -3,6 +3,7 @@ import path from "node:path";
 import { YarrowError } from "@yarrow/protocol";
 import type { Replica } from "@yarrow/replica";
 import type { ConsumeHandler, ConsumeOptions, Consumer, ConsumerStatus } from "../../api/consumers.ts";
+import { atMost } from "../../base/concurrency/at-most.ts";
 import type { LogLine } from "../../base/monitoring/log.ts";
 import type { Problems } from "../../base/monitoring/problems.ts";
 import type { ServedNames } from "../../scopes/served-names.ts";
@@ -11,6 +12,7 @@ import type { Scheduler } from "../../base/time/scheduler.ts";
 import { encodeTokenText } from "../../documents/fresh-reads.ts";
 import type { AwarenessHost } from "../../documents/handle-awareness.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
+import { CONSUMER_DRAIN_MS } from "./consumer-limits.ts";
 import { checkConsume, STORE_GROUP, STORE_SETTINGS, WEBHOOK_GROUP } from "./consumer-options.ts";
 import type { WebhookSettings } from "./consumer-options.ts";
 import type { Dispatcher, DispatcherHost, DispatcherOptions } from "./dispatcher.ts";
@@ -33,6 +35,8 @@ export interface ConsumersParts extends Pick<DispatcherHost, "committed" | "isOn
   readonly awareness: AwarenessHost;
   readonly problems: Problems;
   readonly conflicts: DispatcherHost["conflicts"];
+  /** Resolves when the deletions that have been called are committed. Undefined if they all are. */
+  readonly pendingDeletions: () => Promise<unknown> | undefined;
 }
 
 export class Consumers {
@@ -118,10 +122,15 @@ export class Consumers {
    */
   drain(endEdits: () => void): Promise<void> | undefined {
     if (this.#dispatchers.size === 0 || this.#isClosed) return undefined;
-    const run = async (): Promise<void> => {
-      endEdits();
+    const deliver = async (): Promise<void> => {
       await this.#parts.committed();
       await Promise.all(Array.from(this.#dispatchers.values(), (dispatcher) => dispatcher.drain()));
+    };
+    const run = async (): Promise<void> => {
+      endEdits();
+      // The other events do not wait for these deletions, which could take all of the time.
+      const deletions = this.#parts.pendingDeletions();
+      await Promise.all([deliver(), deletions && atMost(CONSUMER_DRAIN_MS, deletions.then(deliver))]);
     };
     return (this.#draining ??= run());
   }

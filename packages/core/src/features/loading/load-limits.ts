@@ -43,6 +43,6 @@ export const ROWS_REMEMBERED_MAX = 2_000;
 /** How long a deleting call waits without an answer of the application. It then leaves the row to the consumer group. */
 export const DATABASE_SILENCE_MS = 1_000;
 /** Rows that the deleting calls of one replica remove at the same time. Higher: more load on the application's database. */
-export const REMOVALS_RUNNING_MAX = 16;
+export const REMOVALS_RUNNING_MAX = 8;
 /** How long a flush waits for linked peers to learn that a row is gone, before it counts them again. Above a round trip. */
 export const ABSENCE_ROUND_MS = 10_000;

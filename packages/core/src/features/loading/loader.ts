@@ -21,6 +21,7 @@ import { incarnationOf } from "../../documents/reader.ts";
 import { absentRecord } from "../../companions/records.ts";
 import { isRowGone } from "../../companions/row-marks.ts";
 import type { RowEvidence } from "../../companions/row-marks.ts";
+import { namesIn, signalIn } from "../../scopes/operations.ts";
 import type { Operation } from "../../scopes/operations.ts";
 import { ARRIVED, HookCalls, isRefusal, loadFailure } from "./hook-calls.ts";
 import type { LoaderParts } from "./hook-calls.ts";
@@ -50,8 +51,6 @@ export class Loader {
   readonly #running = new Map<string, Running>();
   /** For each name whose load has just failed or been refused, resolves when it may be tried again. */
   readonly #pauses = new Map<string, Promise<unknown>>();
-  /** For each name that a call is about to delete, resolves when it has done so or failed. */
-  readonly #deletions = new Map<string, Promise<void>>();
   #poll: NodeJS.Timeout | undefined;
   #polledThrough: ArrivalSequence = 0;
   #closed: Error | undefined;
@@ -76,15 +75,6 @@ export class Loader {
     if (incarnation === 0) return true;
     const { host, store } = this.#parts;
     return host.refusal() === undefined && store.syncs.peek(() => isRowGone(store, { name, incarnation }));
-  }
-
-  /** A deletion first reads the row. A write that is called meanwhile must not overtake it, and be deleted too. */
-  holdEdits(name: string, deletion: Promise<unknown>): void {
-    const release = (): void => {
-      if (this.#deletions.get(name) === ended) this.#deletions.delete(name);
-    };
-    const ended = deletion.then(release, release);
-    this.#deletions.set(name, ended);
   }
 
   /** Whether loads wait for the initial sync, in which case a client is better served by another peer. */
@@ -115,20 +105,11 @@ export class Loader {
    * calls keep their order.
    */
   loadFor(operation: Operation, args: readonly unknown[]): Promise<unknown> | undefined {
-    const deletion = operation.edits && this.#deletions.get(args[0] as string);
-    return deletion ? deletion.then(() => this.#loadFor(operation, args)) : this.#loadFor(operation, args);
-  }
-
-  #loadFor(
-    { scope, skipsLoad, reloads, edits, hasTarget }: Operation,
-    args: readonly unknown[],
-  ): Promise<unknown> | undefined {
+    const { scope, skipsLoad, reloads, edits } = operation;
     if (scope !== "name" || skipsLoad) return undefined;
-    const names = args.slice(0, hasTarget ? 2 : 1) as string[];
+    const names = namesIn(operation, args);
     for (const name of names) checkName(name);
-    // The options, if there are any, come last.
-    const given = (args.at(-1) as { readonly signal?: unknown } | null | undefined)?.signal;
-    const signal = given instanceof AbortSignal ? given : undefined;
+    const signal = signalIn(args);
     if (names.some((name) => this.isNeeded(name))) return Promise.all(names.map((name) => this.load(name, signal)));
     if (edits && this.isNeededToEdit(names[0]!)) return this.loadToEdit(names[0]!, signal);
     return reloads ? this.reloader.wait(names[0]!, signal) : undefined;

@@ -162,7 +162,7 @@ export function namesOf(records: readonly unknown[]): string[] {
   return Array.from(records, (record?: Partial<JsonRecord>) => (typeof record?.name === "string" ? record.name : ""));
 }
 
-function asksToDelete(record: unknown): boolean {
+export function asksToDelete(record: unknown): boolean {
   return typeof record === "object" && record !== null && "delete" in record;
 }
 

@@ -3,18 +3,27 @@
  * what it saw, and has the row removed. `ended-rows.ts` says what the peers conclude from that.
  *
  * The database never makes the call fail. Whatever the call leaves undone, the consumer group does later, and reports.
+ *
+ * Invariants
+ * 1. A call's removal never overlaps the group's delivery of that name, or a store could write after the erasure.
+ * 2. A removal keeps its slot until the hook has answered or timed out, because it may hold one of the application's
+ *    connections for that long.
+ * 3. A call waits for that lock and that slot only while the hooks answer, so a hook may itself delete a document.
  */
+import { once } from "node:events";
 import { isAlive } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
 import { NameLocks } from "../../base/concurrency/name-locks.ts";
 import { Slots } from "../../base/concurrency/shared-slots.ts";
+import { withoutContext } from "../../base/time/background.ts";
 import { absentRecord, fenceOf, owedRecord } from "../../companions/records.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
 import { NO_EVIDENCE, lastDeletion, markOfFact } from "../../companions/row-marks.ts";
 import type { DeletingCall, RowEvidence } from "../../companions/row-marks.ts";
-import { DATABASE_SILENCE_MS, REMOVALS_RUNNING_MAX } from "../loading/load-limits.ts";
+import { REMOVALS_RUNNING_MAX } from "../loading/load-limits.ts";
 import type { Row } from "../loading/row.ts";
 import { factsOf, owesDeletion } from "./ended-rows.ts";
+import type { PendingDeletions } from "./pending-deletions.ts";
 import { recordAbsence, unlessRefused } from "./row-deletions.ts";
 import type { RowKeeper, RowKeeperParts } from "./row-keeper.ts";
 import { readEntries } from "./row-memory.ts";
@@ -23,8 +32,7 @@ import type { SilenceWatch } from "./silence-watch.ts";
 interface DeletingCallsParts extends RowKeeperParts {
   readonly keeper: RowKeeper;
   readonly watch: SilenceWatch;
-  /** See `Loader.holdEdits`. */
-  readonly holdEdits: (name: string, deletion: Promise<unknown>) => void;
+  readonly pending: PendingDeletions;
 }
 
 interface Sighting {
@@ -40,7 +48,11 @@ const LOCAL = { by: "peer", copies: 0 } as const;
 export class DeletingCalls {
   readonly #parts: DeletingCallsParts;
   readonly #turns = new NameLocks();
-  readonly #removals = new Slots(REMOVALS_RUNNING_MAX, 2 * DATABASE_SILENCE_MS);
+  /** See invariant 1. */
+  readonly #rowLocks = new NameLocks();
+  readonly #slots = new Slots(REMOVALS_RUNNING_MAX);
+  /** For each name whose removal is running, the signal that aborts when its call stops waiting. */
+  readonly #removing = new Map<string, AbortSignal>();
   /** The bulk calls that have already waited in vain. */
   readonly #impatient = new WeakSet<object>();
 
@@ -48,13 +60,33 @@ export class DeletingCalls {
     this.#parts = parts;
   }
 
-  async end<T>(call: DeletingCall, work: (evidence: RowEvidence) => Promise<T>): Promise<T> {
+  /** The hooks run as they do for the group, without the caller's context, which could hide the row from them. */
+  end<T>(call: DeletingCall, work: (evidence: RowEvidence) => Promise<T>): Promise<T> {
+    return withoutContext(() => this.#end(call, work));
+  }
+
+  /** Runs a delivery of the group once the name's calls have returned, and their removals have ended. */
+  async deliver(name: string, signal: AbortSignal, delivery: () => Promise<void>): Promise<void> {
+    await this.#finished(name);
+    await this.#rowLocks.hold(name, signal, delivery);
+  }
+
+  /** Resolves if the removal that is now running for a name outlasts its call. Undefined if none is running. */
+  whenOutlasting(name: string): Promise<unknown> | undefined {
+    const givenUp = this.#removing.get(name);
+    if (givenUp === undefined) return undefined;
+    return givenUp.aborted ? Promise.resolve() : once(givenUp, "abort");
+  }
+
+  async #end<T>(call: DeletingCall, work: (evidence: RowEvidence) => Promise<T>): Promise<T> {
     const { name, bulk } = call;
-    const { watch, holdEdits, closing, log } = this.#parts;
+    const { watch, pending, closing, log } = this.#parts;
     checkName(name);
-    if (bulk !== undefined && this.#impatient.has(bulk) && watch.isSilent) return work(NO_EVIDENCE);
+    const admitWrites = pending.begin(name);
+    if (bulk !== undefined && this.#impatient.has(bulk) && watch.isSilent)
+      return work(NO_EVIDENCE).finally(admitWrites);
     const returned = Promise.withResolvers<void>();
-    const earlier = this.finished(name);
+    const earlier = this.#finished(name);
     void this.#turns.hold(name, undefined, () => returned.promise);
     // The wait for earlier calls ends with a silence too, because a hook may itself delete the name.
     const looking = this.#whileAnswering(call, (givenUp) => earlier.then(() => this.#look(name, givenUp)));
@@ -62,9 +94,8 @@ export class DeletingCalls {
       closing.throwIfAborted();
       return work(sighting?.evidence ?? NO_EVIDENCE);
     });
-    holdEdits(name, ending);
     try {
-      const result = await ending;
+      const result = await ending.finally(admitWrites);
       const sighting = await looking;
       if (sighting !== undefined) await this.#settle(call, sighting).catch(() => undefined);
       if (!closing.aborted && owesDeletion(this.#parts, this.#current(name)))
@@ -76,7 +107,7 @@ export class DeletingCalls {
   }
 
   /** Resolves when the calls that are now running for a name have returned. */
-  finished(name: string): Promise<void> {
+  #finished(name: string): Promise<void> {
     return this.#turns.hold(name, undefined, () => Promise.resolve());
   }
 
@@ -100,19 +131,28 @@ export class DeletingCalls {
 
   async #settle(call: DeletingCall, { row, evidence }: Sighting): Promise<void> {
     const { name } = call;
-    const { store, writer, keeper } = this.#parts;
+    const { store, writer } = this.#parts;
     await store.syncs.synced();
     const document = this.#current(name);
     const deletion = lastDeletion(document);
     if (deletion.incarnation === 0) return;
     if (row === undefined) return recordAbsence(this.#parts, document);
     if (!isAlive(document.incarnation) && owesDeletion(this.#parts, document)) await this.#addMarks(deletion, evidence);
-    await this.#whileAnswering(call, (givenUp) => {
-      const occasion = { editors: [], signal: this.#untilClosed(), isInCall: () => !givenUp.aborted };
-      return this.#removals.run(() => keeper.remove(document, row, occasion), givenUp);
-    });
+    await this.#whileAnswering(call, (givenUp) =>
+      this.#rowLocks.hold(name, givenUp, () => this.#slots.run(() => this.#remove(document, row, givenUp), givenUp)),
+    );
     if (owesDeletion(this.#parts, deletion))
       await writer.merge({ name: owedRecord(deletion), incarnation: 2 }, LOCAL, name);
+  }
+
+  async #remove(document: NamedIncarnation, row: Row, givenUp: AbortSignal): Promise<void> {
+    const occasion = { editors: [], signal: this.#untilClosed(), isInCall: () => !givenUp.aborted };
+    this.#removing.set(document.name, givenUp);
+    try {
+      await this.#parts.keeper.remove(document, row, occasion);
+    } finally {
+      this.#removing.delete(document.name);
+    }
   }
 
   /** A call that finds the name already deleted has committed nothing, but it means the row that it has seen. */

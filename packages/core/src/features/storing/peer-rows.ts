@@ -15,6 +15,7 @@ import { isRefusal } from "../loading/hook-calls.ts";
 import type { LoadHook, Storing } from "../loading/hook-calls.ts";
 import type { Loader } from "../loading/loader.ts";
 import { DeletingCalls } from "./deleting-calls.ts";
+import { PendingDeletions } from "./pending-deletions.ts";
 import { RowKeeper } from "./row-keeper.ts";
 import type { RowKeeperParts } from "./row-keeper.ts";
 import { RowMemory } from "./row-memory.ts";
@@ -34,6 +35,7 @@ export interface PeerRowsParts
 }
 
 export class PeerRows {
+  readonly pendingDeletions: PendingDeletions = new PendingDeletions();
   readonly #parts: PeerRowsParts;
   readonly #keeper: RowKeeper;
   readonly #deletions: DeletingCalls;
@@ -62,7 +64,7 @@ export class PeerRows {
       ...shared,
       keeper: this.#keeper,
       watch: watchOf(parts.hook),
-      holdEdits: (name, deletion) => loading.holdEdits(name, deletion),
+      pending: this.pendingDeletions,
     });
   }
 
@@ -90,7 +92,9 @@ export class PeerRows {
     this.#check(name, timeoutMs);
     const startedAt = performance.now();
     await this.followRole();
-    await this.#consumer?.flush(name, { timeoutMs, signal });
+    const delivered = this.#consumer?.flush(name, { timeoutMs, signal });
+    // The delivery waits for a running removal, whose hook may be the caller of this flush.
+    await Promise.race([delivered, this.#deletions.whenOutlasting(name) ?? delivered]);
     await this.#within(name, startedAt + timeoutMs - performance.now(), signal, (ended) =>
       this.#keeper.flush(name, ended),
     );
@@ -109,8 +113,8 @@ export class PeerRows {
 
   /** A refused row is no failure. The peer keeps the edits, and stores them when the document is next opened. */
   readonly #handle: ConsumeHandler = async ({ name, editors, loaded }, { signal }) => {
-    await this.#deletions.finished(name);
-    await this.#keeper.store(name, { editors, loaded, signal }).catch((error: unknown) => {
+    const store = (): Promise<void> => this.#keeper.store(name, { editors, loaded, signal });
+    await this.#deletions.deliver(name, signal, store).catch((error: unknown) => {
       if (!isRefusal(error)) throw error;
       const message = "a document is not stored, because the application refuses its row";
       this.#parts.log({ level: "warn", message, fields: { name, refusal: error.message } });

@@ -8,7 +8,8 @@ import type { LoadHook } from "../loading/hook-calls.ts";
 import { DATABASE_SILENCE_MS } from "../loading/load-limits.ts";
 
 interface OpenCall {
-  readonly hook: "load" | "store";
+  /** Removals have slots of their own, so answers to stores do not show that a deletion's wait will end. */
+  readonly kind: "load" | "store" | "removal";
   readonly name: string;
   /** Its start, or the latest answer to an earlier call, behind which it may have waited for a connection. */
   sinceMs: number;
@@ -33,26 +34,27 @@ export function watched(hook: LoadHook): LoadHook {
   return {
     ...hook,
     load: (question) => watch.observe("load", question, () => load(question)),
-    store: (request) => watch.observe("store", request, () => store(request)),
+    store: (request) =>
+      watch.observe(request.type === "document.store" ? "store" : "removal", request, () => store(request)),
   };
 }
 
 export class SilenceWatch {
   /** In the order of their starts. A call leaves at the latest when its timeout aborts it. */
   readonly #open = new Set<OpenCall>();
-  readonly #answeredAtMs = { load: -Infinity, store: -Infinity };
+  readonly #answeredAtMs = { load: -Infinity, store: -Infinity, removal: -Infinity };
 
-  /** Whether one of the hooks has been asked, and answers nothing. */
+  /** Whether calls of one kind are open, and none of that kind gets an answer. */
   get isSilent(): boolean {
-    return [...this.#open].some(({ hook, sinceMs }) => isOverdue(Math.max(sinceMs, this.#answeredAtMs[hook])));
+    return [...this.#open].some(({ kind, sinceMs }) => isOverdue(Math.max(sinceMs, this.#answeredAtMs[kind])));
   }
 
   async observe<T>(
-    hook: OpenCall["hook"],
+    kind: OpenCall["kind"],
     { name, signal }: { readonly name: string; readonly signal: AbortSignal },
     ask: () => T | Promise<T>,
   ): Promise<T> {
-    const call = { hook, name, sinceMs: performance.now() };
+    const call = { kind, name, sinceMs: performance.now() };
     const leave = (): void => void this.#open.delete(call);
     this.#open.add(call);
     signal.addEventListener("abort", leave);
@@ -89,7 +91,7 @@ export class SilenceWatch {
 
   #answered(call: OpenCall): void {
     const now = performance.now();
-    this.#answeredAtMs[call.hook] = now;
+    this.#answeredAtMs[call.kind] = now;
     let isLater = false;
     for (const other of this.#open) {
       if (isLater) other.sinceMs = now;

@@ -11,13 +11,17 @@ async function start(options) {
   const table = new Table();
   const data = temporaryFolder();
   const removedLate = [];
-  const log = ({ message, fields }) => message.includes("removed late") && removedLate.push(fields.name);
+  const reasons = [];
+  const log = ({ message, fields }) => {
+    if (message.includes("removed late")) removedLate.push(fields.name);
+    if (/removed late|the row is gone/.test(message)) reasons.push(fields.reason);
+  };
   table.set("page", yjs(withText("Secret")));
   const peer = await table.startPeer({ data, log, ...options });
   await peer.show("page");
   await settle(peer);
   table.requests.length = 0;
-  return { table, peer, data, log, removedLate };
+  return { table, peer, data, log, removedLate, reasons };
 }
 
 /** A peer that has the deletion, and nothing that was written after it. */
@@ -41,9 +45,10 @@ const CALLS = {
 
 describe("[ROW10] a deleting call", () => {
   test.each(Object.keys(CALLS))("has removed the row when it returns, and leaves the next one: %s", async (call) => {
-    const { table, peer, removedLate } = await start();
+    const { table, peer, removedLate, reasons } = await start();
     await CALLS[call](peer);
     expect(table.rows.has("page")).toBe(false);
+    expect(reasons).toEqual(["same-row"]);
     table.set("page", plain("New"));
     await settle(peer);
     await type(peer, " page");
@@ -94,24 +99,27 @@ describe("[ROW10] a deleting call", () => {
     await until(() => table.rows.size === 1);
   });
 
-  test.each(["mirror", "insert"])("is repeated after a store that was under way, if the hooks %s", async (kind) => {
-    const table = new Table();
-    const mirror = {
-      load: () => "empty",
-      store: (request) => table.store({ ...request, revision: table.rows.get(request.name)?.revision }),
-    };
-    const peer = await table.startPeer(kind === "mirror" ? mirror : {});
-    const deleted = Promise.withResolvers();
-    table.beforeStore = (request) => request.type === "document.store" && deleted.promise;
-    await type(peer, "Secret");
-    const flushed = peer.flush("page");
-    await until(() => table.requests.length === 1);
-    await peer.delete("page");
-    deleted.resolve();
-    await flushed;
-    await settle(peer);
-    expect([table.calls, table.rows.size]).toEqual([["store page", "delete page", "delete page"], 0]);
-  });
+  test.each(["mirror", "insert"])(
+    "reaches the hook after a store that was under way, if the hooks %s",
+    async (kind) => {
+      const table = new Table();
+      const mirror = {
+        load: () => "empty",
+        store: (request) => table.store({ ...request, revision: table.rows.get(request.name)?.revision }),
+      };
+      const peer = await table.startPeer(kind === "mirror" ? mirror : {});
+      const deleted = Promise.withResolvers();
+      table.beforeStore = (request) => request.type === "document.store" && deleted.promise;
+      await type(peer, "Secret");
+      const flushed = peer.flush("page");
+      await until(() => table.requests.length === 1);
+      await peer.delete("page");
+      deleted.resolve();
+      await flushed;
+      await settle(peer);
+      expect([table.calls, table.rows.size]).toEqual([["store page", "delete page"], 0]);
+    },
+  );
 
   /** The first store ends after the next read of the row, and before that read's answer arrives. */
   async function startWithOvertakingStore() {
@@ -223,12 +231,13 @@ describe("[ROW6] a row with a view counter is removed late, and logged,", () => 
   });
 
   test("after a deletion at a peer without hooks", async () => {
-    const { table, peer, removedLate } = await start();
+    const { table, peer, removedLate, reasons } = await start();
     const other = await startPeer({ peers: [peer.url] });
     await settle(peer, other);
     countView(table);
     await other.delete("page");
     await settle(peer, other);
     expect([removedLate, table.rows.size]).toEqual([["page"], 0]);
+    expect(reasons).toEqual(["unread"]);
   });
 });
