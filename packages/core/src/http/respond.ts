@@ -178,6 +178,7 @@ async function prepare(
   const { sources, replica, handle } = await availableTarget(api, guard, route, scope, spaces);
   if (known.length === 0 && isWrite(route, request)) checkIgnored(route, request.search, api.log);
   const query = readQuery(route, known, request.search);
+  if (name !== undefined && operation.writes) await replica?.earlierDeletions([name]);
   // This comes before the body, so that a slow application does not keep uploads in memory.
   if (name !== undefined && replica?.load !== undefined && operation.scope === "name" && !operation.skipsLoad) {
     replica.enter(operation, name);

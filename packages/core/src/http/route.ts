@@ -125,6 +125,8 @@ export interface Sources extends HostSources {
   readonly enter: (operation: Operation, name: string) => void;
   /** Waits for the `load` hook, if the peer has one and the name was never written. Errors: YARROW_LOAD_FAILED. */
   readonly load: ((name: string, signal: AbortSignal, edits?: boolean) => Promise<void>) | undefined;
+  /** Resolves when the deletions of these names that are under way are committed. Undefined if there are none. */
+  readonly earlierDeletions: (names: readonly string[]) => Promise<unknown> | undefined;
 }
 
 /** The argument of a route handler. */

@@ -215,6 +215,7 @@ function createSources(running: PeerContext): Sources {
     metrics,
     log,
     load: loader && ((name, signal, edits) => (edits ? loader.loadToEdit(name, signal) : loader.load(name, signal))),
+    earlierDeletions: (written) => services.features.rows?.pendingDeletions.wait(written),
     enter: (operation, name) => running.enter(operation, name),
     replicas: () => [{ peer, names }],
     activity: services.activity,

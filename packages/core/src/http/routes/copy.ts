@@ -52,6 +52,7 @@ async function authorizeTarget(
   // Otherwise a user could move a document to a name whose history they may read.
   if (movesHistory && caller.history === false && atTarget.history !== false) throw refuseHistory();
   names.checkTarget(query.to);
+  await context.earlierDeletions([query.to]);
   await context.load?.(query.to, signal);
   const by = actorOf(atTarget, principal);
   return { by, copies: query.copies, timeoutMs: query.timeoutMs, principal, expects, signal, onWrite: countBytes };

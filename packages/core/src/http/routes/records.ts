@@ -10,7 +10,7 @@ import { countRecords } from "../../features/records/count-records.ts";
 import { RECORDS_BYTES_MAX, RECORDS_PAGE_MAX, RECORDS_VALUES_MAX } from "../../features/records/limits.ts";
 import { readPage } from "../../features/records/list-records.ts";
 import type { PageRequest } from "../../features/records/list-records.ts";
-import { writeEach } from "../../features/records/write-records.ts";
+import { namesOf, writeEach } from "../../features/records/write-records.ts";
 import { HttpError, errorBody, isInternal, jsonReply } from "../error-reply.ts";
 import { Reply } from "../reply.ts";
 import { actorOf, flag, jsonBody, list, prefixScope, route, text, whole } from "../route.ts";
@@ -168,6 +168,7 @@ export const recordRoutes = {
         authorize: (name: string, right: Right) => authorize(context, name, right),
         describe: describer(context),
       };
+      await context.earlierDeletions(namesOf(body.records));
       const results = await writeEach(records, body.records, {
         ...query,
         isImport: query.import,
