@@ -3,6 +3,15 @@ import { describeRoutes } from "../../packages/core/src/http/openapi.ts";
 import { ROUTES } from "../../packages/core/src/http/route-list.ts";
 import { code, page, sentence, table } from "./markdown.ts";
 
+interface Schema {
+  readonly type?: string | readonly string[];
+  readonly enum?: readonly string[];
+  readonly anyOf?: readonly Schema[];
+  readonly description?: string;
+  readonly properties?: Readonly<Record<string, Schema>>;
+  readonly required?: readonly string[];
+}
+
 interface Operation {
   readonly summary: string;
   readonly parameters: readonly {
@@ -10,9 +19,9 @@ interface Operation {
     readonly in: string;
     readonly required: boolean;
     readonly description?: string;
-    readonly schema: { readonly type?: string; readonly enum?: readonly string[] };
+    readonly schema: Schema;
   }[];
-  readonly requestBody?: { readonly content: Readonly<Record<string, unknown>> };
+  readonly requestBody?: { readonly content: Readonly<Record<string, { readonly schema: Schema }>> };
 }
 
 const ABOUT = [
@@ -50,6 +59,8 @@ const ABOUT = [
     "- **OpenAPI.** `GET /openapi.json` describes every route, including the schema of each response.",
     "- **Document names.** The name is the rest of the path, with slashes and dots unchanged. If your HTTP library " +
       "normalizes paths, use `/documents/?name=` instead.",
+    "- **Spaces.** On a peer with [spaces](../guides/spaces.md), every route takes the parameter `space`. It selects " +
+      "the space if no document name or prefix does, as in `POST /query?space=acme`. `/acme/query` has the same effect.",
     '- **Errors.** A failed request returns an error status and the body `{"error","code","hint"}`.',
     "- **Conditional writes.** A document's ETag is its fingerprint. A write with `If-Match` succeeds only if the " +
       "document is unchanged, and one with `If-None-Match: *` only if it does not exist. The response to a write has no " +
@@ -68,13 +79,28 @@ export function httpPage(): string {
     const body = Object.keys(operation.requestBody?.content ?? {}).map(code);
     const taken = body.length === 0 ? "" : ` Request body: ${body.join(" or ")}.`;
     const parameters = operation.parameters.filter(({ in: place }) => place === "query");
-    const rows = parameters.map(({ name, required, description = "", schema }) => [
-      `${code(name)}${required ? " (required)" : ""}`,
-      schema.enum?.map(code).join(", ") ?? schema.type ?? "",
-      sentence(description),
-    ]);
+    const rows = parameters.map(({ name, required, description, schema }) =>
+      rowOf(name, required, schema, description),
+    );
+    const json = operation.requestBody?.content["application/json"]?.schema;
+    const fields = Object.entries(json?.properties ?? {}).map(([name, schema]) =>
+      rowOf(name, json?.required?.includes(name) === true, schema, schema.description),
+    );
     const summary = `${sentence(operation.summary)}${taken} Requires \`${right}\`.`;
-    return `### ${method} ${path}\n\n${summary}${rows.length === 0 ? "" : `\n\n${table(["Parameter", "Type", "Description"], rows)}`}`;
+    return [`### ${key}`, summary, ...tableOf("Parameter", rows), ...tableOf("Field of the body", fields)].join("\n\n");
   });
   return page("HTTP API reference", ABOUT, ...parts);
+}
+
+function rowOf(name: string, isRequired: boolean, schema: Schema, description = ""): string[] {
+  return [`${code(name)}${isRequired ? " (required)" : ""}`, typeOf(schema), sentence(description)];
+}
+
+function typeOf(schema: Schema): string {
+  const types = schema.anyOf?.map(typeOf) ?? [schema.type ?? ""].flat();
+  return schema.enum?.map(code).join(", ") ?? types.join(" or ");
+}
+
+function tableOf(heading: string, rows: string[][]): string[] {
+  return rows.length === 0 ? [] : [table([heading, "Type", "Description"], rows)];
 }

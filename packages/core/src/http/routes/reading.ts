@@ -13,11 +13,11 @@ const QUERY_BODY_BYTES_MAX = 6 * (QUERY_SQL_BYTES_MAX + QUERY_PARAMS_BYTES_MAX);
 
 /** `sql` and `params` are validated by the query module, which gives better error messages. */
 const query = z.strictObject({
-  sql: z.unknown().meta({ type: "string" }).optional(),
+  sql: z.unknown().meta({ type: "string", description: "One statement that only reads. Required." }).optional(),
   params: z.unknown().describe("A list for `?`, or an object for named parameters.").optional(),
   after: text().describe("A consistency token. The result includes that write.").optional(),
-  timeoutMs: z.number().nullish(),
-  maxRows: z.number().nullish(),
+  timeoutMs: z.number().nullish().describe("The timeout in milliseconds, apart from the wait for indexing."),
+  maxRows: z.number().nullish().describe("The most rows to return. Default 1,000, at most 100,000."),
 });
 
 export const readingRoutes = {
