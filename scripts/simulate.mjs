@@ -4,9 +4,12 @@
  */
 import { spawnSync } from "node:child_process";
 
+const ENGINE = "packages/simulator/dist/main.js";
+
 function commandOf(args) {
+  if (args.includes("--help") || args.includes("-h")) return [ENGINE, "--help"];
   if (args.includes("--features")) return ["--conditions=yarrow-src", "packages/core/test/faults/main.ts", ...args];
-  if (!args.includes("--records")) return ["packages/simulator/dist/main.js", ...args];
+  if (!args.includes("--records")) return [ENGINE, ...args];
   const others = args.filter((one) => one !== "--records");
   return ["--conditions=yarrow-src", "packages/client/test/simulation/main.ts", ...others];
 }

@@ -24,6 +24,10 @@ import { simulateSwitchovers } from "./simulate-switchover.ts";
 process.exitCode = await main();
 
 async function main(): Promise<number> {
+  if (process.argv.includes("--help")) {
+    console.log(USAGE);
+    return 0;
+  }
   const options = readOptions();
   if (options === undefined) {
     console.error(USAGE);

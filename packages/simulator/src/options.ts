@@ -32,7 +32,10 @@ export const USAGE = `Simulates hours of a cluster under faults, and checks its 
   --severe    use severe faults in every hour (default: every third hour)
   --planted   plant each known bug and run seeds until it is detected; --only A,B selects bugs
   --workers N number of threads (default: one per core)
-  --trace     print every event of a single run`;
+  --trace     print every event of a single run
+  --features  run the fault test of the features on real peers instead; it takes --hours, --seed and --only
+  --records   simulate a device's records instead; it takes --seed, --count and --scene
+  --help      show this help`;
 
 export interface Options {
   /** The number of hours, backup runs, partitions, lines, chains or fleets. */
