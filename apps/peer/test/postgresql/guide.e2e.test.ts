@@ -201,6 +201,23 @@ test("[APP19] a page can be replaced, cleared, deleted and restored, as the guid
   await expectRows(code, [], { replaced: ["word2"], reused: ["word3"], restored: ["word1"], ...blank });
 });
 
+test("[APP19] after the loss of the database, the guide's steps bring the newer work back", async () => {
+  const code = `
+    const names = ["older", "unconverted", "missing"];
+    for (const name of names) await create(name, "word1");
+    await peer.flush("older");
+    const { ydoc, content } = await first("SELECT ydoc, content FROM pages WHERE name = 'older'");
+    for (const name of names) await peer.write(name, pageOf("word2"), { format: "prosemirror" });
+    for (const name of names) await peer.flush(name);
+    await db.query("DELETE FROM pages");
+    await db.query("INSERT INTO pages (name, content, ydoc) VALUES ('older', $1, $2), ('unconverted', $1, NULL)", [content, ydoc]);
+    for (const name of ["unconverted", "missing"]) {
+      const upsert = "INSERT INTO pages (name, content) VALUES ($1, $2) ON CONFLICT (name) DO UPDATE SET content = $2";
+      await db.query(upsert, [name, (await peer.read(name, { format: "prosemirror" })).content]);
+    }`;
+  await expectRows(code, [], { older: ["word2"], unconverted: ["word2"], missing: ["word2"] });
+});
+
 test.each([
   ["the backend", [], `await peer.flush("final"); await remove("draft"); await peer.flush("draft");`],
   ["store", DELETING_STORE, ""],
