@@ -5,7 +5,8 @@ export interface QueryOptions {
    * The timeout in milliseconds, including time spent waiting; at most 60,000. By default a query waits up to a minute
    * for the projection to be built, and then has 5,000. The wait for this peer's recent writes does not count. It ends
    * after half of this time, or by default 30 seconds, and the query then runs without them. Before that, it waits up to
-   * 30 seconds for writes whose indexing the peer has deferred.
+   * 30 seconds for writes whose indexing the peer has deferred. For a firm deadline, pass `AbortSignal.timeout(ms)` as
+   * `signal`.
    */
   readonly timeoutMs?: number | undefined;
   /** A consistency token from `saved`. The query waits, within its timeout, until its result includes that write. */

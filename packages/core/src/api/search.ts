@@ -21,8 +21,12 @@ export interface SearchOptions {
   readonly offset?: number | undefined;
   /** A consistency token. The search waits, within its timeout, until the index includes that write. */
   readonly after?: string | undefined;
-  /** The timeout in milliseconds, including time spent waiting. Default 5,000, at most 60,000. */
+  /**
+   * The timeout in milliseconds. Default 5,000, at most 60,000. It does not limit the wait for recent edits to be
+   * indexed, which can take seconds, so use `signal` for a firm deadline.
+   */
   readonly timeoutMs?: number | undefined;
+  /** Ends the search and all of its waits. `AbortSignal.timeout(200)` is a firm deadline. */
   readonly signal?: AbortSignal | undefined;
 }
 
