@@ -35,6 +35,8 @@ import type { Row } from "./row.ts";
 interface Running {
   readonly done: Promise<void>;
   readonly abort: AbortController;
+  /** The name's incarnation when the load began. */
+  readonly before: Incarnation;
 }
 
 /** How often waiting loads look for documents that have arrived, and for the end of the initial sync. */
@@ -177,18 +179,18 @@ export class Loader {
       this.#poll = setInterval(() => this.#endArrived(), POLL_MS);
     }
     const abort = new AbortController();
-    const done = this.#run(name, abort).finally(() => {
+    const before = this.#incarnationOf(name);
+    const done = this.#run(name, before, abort).finally(() => {
       this.#running.delete(name);
       if (this.#running.size === 0) clearInterval(this.#poll);
     });
-    this.#running.set(name, { done, abort });
-    return { done, abort };
+    this.#running.set(name, { done, abort, before });
+    return { done, abort, before };
   }
 
-  async #run(name: string, abort: AbortController): Promise<void> {
+  async #run(name: string, before: Incarnation, abort: AbortController): Promise<void> {
     const { host, replica } = this.#parts;
     const { signal } = abort;
-    const before = this.#incarnationOf(name);
     const isUnchanged = (): boolean => this.#incarnationOf(name) === before;
     const prepare = async (): Promise<boolean> => {
       await this.#pauses.get(name);
@@ -232,6 +234,10 @@ export class Loader {
     const { store } = this.#parts;
     const arrivals = store.syncs.peek(() => store.listArrivals(this.#polledThrough, POLL_ROWS));
     this.#polledThrough = store.lastSequence();
-    for (const { name, incarnation } of arrivals) if (incarnation > 0) this.#running.get(name)?.abort.abort(ARRIVED);
+    for (const { name, incarnation } of arrivals) {
+      const running = this.#running.get(name);
+      // The rows may include the deletion after which the load began.
+      if (running !== undefined && incarnation > running.before) running.abort.abort(ARRIVED);
+    }
   }
 }

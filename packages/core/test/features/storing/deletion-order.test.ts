@@ -145,6 +145,20 @@ describe("[ROW16] after a deletion that is not awaited", () => {
     expect(content).not.toContain("Old");
   });
 
+  test("a write does not take the deletion for the arrival of the document that it loads", async () => {
+    const { table, peer } = await start(["page"]);
+    const answer = Promise.withResolvers();
+    let isDeleted = false;
+    table.afterLoad = ({ name }) => (name === "slow" || isDeleted) && answer.promise;
+    // This load keeps the search for arrivals running, and ends when that search has passed the deletion.
+    const shown = peer.show("slow");
+    await peer.delete("page");
+    isDeleted = true;
+    const arrival = peer.importUpdate("slow", withText("Imported")).then(() => shown);
+    await Promise.all([type(peer, "Fresh"), arrival.then(answer.resolve)]);
+    expect(await textOf(peer)).toBe("Fresh");
+  });
+
   test("close commits it, and has the row removed", async () => {
     const data = temporaryFolder();
     const { table, peer } = await start(["page"], { data });
