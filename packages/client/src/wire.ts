@@ -1,4 +1,5 @@
-/** `@yarrow/client/wire`: the formats and limits that the peer shares with the client. It is not for applications. */
+/** `@yarrow/client/wire`: the formats, limits and helpers that the peer shares with the client. Not for applications. */
+export { abortWith } from "./base/signals.ts";
 export { readRoot } from "./collection/reader.ts";
 export * from "./wire/codes.ts";
 export * from "./wire/collection-limits.ts";

@@ -3,23 +3,32 @@
  * neither `reason` nor `throwIfAborted`.
  */
 
+/** The controllers that follow each signal. They share one listener, because Node.js warns of many on one signal. */
+const followers = new WeakMap<AbortSignal, Set<AbortController>>();
+
 /**
- * `AbortSignal.any`, which Safari lacks before 17.4. There, the signals keep a listener until one of them is aborted, so
- * frequent work should include a signal of its own, and abort that at its end.
+ * Aborts a controller with the first of the signals that aborts, until the returned function is called. Call that when
+ * the work ends, or a signal that lives longer keeps the controller in memory.
+ *
+ * It replaces `AbortSignal.any`, which Safari lacks before 17.4. On Node.js 22, each call of that also leaks memory for
+ * as long as one of its signals lives.
  */
-export function anySignal(...signals: (AbortSignal | null | undefined)[]): AbortSignal {
+export function abortWith(controller: AbortController, ...signals: (AbortSignal | null | undefined)[]): () => void {
   const given = signals.filter((signal) => !!signal);
-  if (AbortSignal.any) return AbortSignal.any(given);
-  const joined = new AbortController();
-  const check = (): void => {
-    const first = given.find((signal) => signal.aborted);
-    if (!first) return;
-    for (const signal of given) signal.removeEventListener("abort", check);
-    joined.abort(first.reason);
+  for (const signal of given) {
+    if (signal.aborted) {
+      controller.abort(signal.reason);
+    } else {
+      followers.set(signal, (followers.get(signal) ?? new Set()).add(controller));
+      signal.addEventListener("abort", abortFollowers);
+    }
+  }
+  return () => {
+    for (const signal of given) {
+      followers.get(signal)?.delete(controller);
+      if (!followers.get(signal)?.size) forget(signal);
+    }
   };
-  for (const signal of given) signal.addEventListener("abort", check);
-  check();
-  return joined.signal;
 }
 
 /** `AbortSignal.timeout`. */
@@ -28,4 +37,14 @@ export function timeoutSignal(delayMs: number): AbortSignal {
   const abort = new AbortController();
   setTimeout(() => abort.abort(), delayMs);
   return abort.signal;
+}
+
+function abortFollowers(this: AbortSignal): void {
+  for (const controller of followers.get(this) ?? []) controller.abort(this.reason);
+  forget(this);
+}
+
+function forget(signal: AbortSignal): void {
+  followers.delete(signal);
+  signal.removeEventListener("abort", abortFollowers);
 }

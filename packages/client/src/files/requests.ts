@@ -1,5 +1,4 @@
 /** What uploads and downloads share: their requesters and the queues of transfers. */
-import { anySignal } from "../base/signals.ts";
 import { clientError } from "../base/store.ts";
 import type { ClientInternals } from "../document/internals.ts";
 import { Requester } from "../net/requester.ts";
@@ -26,12 +25,12 @@ export class FileRequests {
 
   requesterFor(name: string, cancelled?: AbortSignal): Requester {
     const { peers, tokens } = this.#client;
-    const signal = cancelled ? anySignal(this.#closed.signal, cancelled) : this.#closed.signal;
     const requester = new Requester(
       peers,
       tokens.forDocument(() => name),
       ANSWER_MS,
-      signal,
+      this.#closed.signal,
+      cancelled,
     );
     if (performance.now() < this.#returnAt) requester.peer = peers.skipSilent(this.#last ?? 0);
     else if (requester.peer !== this.#last) this.#returnAt = performance.now() + peers.returnMs;

@@ -6,7 +6,7 @@
  * A send that keeps being misdirected therefore withdraws the poll. The poll is then repeated, and the peer repeats its
  * answer if it has given one.
  */
-import { anySignal, timeoutSignal } from "../base/signals.ts";
+import { abortWith, timeoutSignal } from "../base/signals.ts";
 import { corsHint } from "../base/store.ts";
 import { STATUS_MISDIRECTED, STATUS_REPEATABLE } from "../wire/codes.ts";
 import {
@@ -94,16 +94,17 @@ export class HttpTransport implements Transport {
   async #receive(count: number, mayHold: boolean): Promise<ArrayBuffer | undefined> {
     const withdrawal = new AbortController();
     if (mayHold && this.#isRepeatable) this.#held = withdrawal;
+    const release = abortWith(withdrawal, this.#abort.signal);
     try {
-      const signal = anySignal(this.#abort.signal, withdrawal.signal);
-      const response = await this.#post(`hold=${+mayHold}&receive=${count}`, [], { signal });
+      const response = await this.#post(`hold=${+mayHold}&receive=${count}`, [], { signal: withdrawal.signal });
       this.#held = undefined;
       this.#isRepeatable ||= response.status === STATUS_REPEATABLE;
       return await response.arrayBuffer();
     } catch (error) {
-      if (!withdrawal.signal.aborted) throw error;
+      if (this.#abort.signal.aborted || !withdrawal.signal.aborted) throw error;
       return undefined;
     } finally {
+      release();
       withdrawal.abort();
     }
   }

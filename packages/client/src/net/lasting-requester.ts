@@ -8,7 +8,7 @@
  * 3. It changes peers between writes, or by ending a poll as a failure would. A first sync is never interrupted.
  */
 import type { ClientError } from "../base/api.ts";
-import { anySignal } from "../base/signals.ts";
+import { abortWith } from "../base/signals.ts";
 import { clientError } from "../base/store.ts";
 import { RETURN_TICKS_MAX, TICK_MS } from "../wire/limits.ts";
 import { backoffMs } from "./peers.ts";
@@ -59,11 +59,13 @@ export class LastingRequester extends Requester {
     this.#planCheck();
     const poll = new AbortController();
     this.#poll = poll;
+    const release = abortWith(poll, call.signal);
     try {
-      yield* this.lines<Line>(path, { ...call, signal: anySignal(poll.signal, call.signal) });
+      yield* this.lines<Line>(path, { ...call, signal: poll.signal });
     } catch (error) {
-      throw poll.signal.aborted ? RETURNING : error;
+      throw poll.signal.aborted && !call.signal?.aborted ? RETURNING : error;
     } finally {
+      release();
       poll.abort();
     }
   }

@@ -1,5 +1,5 @@
 /** The application's own requests. It gets each response as it is, and a write never goes to a second peer. */
-import { anySignal, timeoutSignal } from "../base/signals.ts";
+import { abortWith, timeoutSignal } from "../base/signals.ts";
 import { clientError } from "../base/store.ts";
 import type { Peers } from "./peers.ts";
 import { Requester } from "./requester.ts";
@@ -43,7 +43,9 @@ async function sendToReadyPeer(requester: Requester, path: string, init: Request
     let isSent = false;
     try {
       // Once it has been sent to a dead or frozen peer, a write could not safely go to another.
-      await checkReady(base, anySignal(timeoutSignal(READY_TIMEOUT_MS), init.signal));
+      const check = new AbortController();
+      const release = abortWith(check, timeoutSignal(READY_TIMEOUT_MS), init.signal);
+      await checkReady(base, check.signal).finally(release);
       isSent = true;
       const response = await fetch(base + path, { signal: timeoutSignal(REQUEST_TIMEOUT_MS), ...init });
       if (isLast || !(await lacksSpace(response))) return response;

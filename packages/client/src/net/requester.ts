@@ -9,7 +9,7 @@
  * 2. Only the time spent waiting for the peer counts, so a long transfer or a busy page causes no timeout.
  */
 import type { ClientError } from "../base/api.ts";
-import { anySignal } from "../base/signals.ts";
+import { abortWith } from "../base/signals.ts";
 import { clientError, corsHint } from "../base/store.ts";
 import type { Peers } from "./peers.ts";
 import { checkReady, watchSilence } from "./silence.ts";
@@ -69,12 +69,12 @@ export class Requester {
   readonly #peers: Peers;
   readonly #token: Token;
   readonly #silenceMs: number;
-  readonly #closed: AbortSignal | undefined;
+  readonly #closed: (AbortSignal | undefined)[];
   /** The silence of a check is not noted. It may be due to one prefix, and would keep the others from the peer. */
   #isCheck = false;
 
   /** A peer may be silent for `silenceMs`, and for as much more whenever all peers have timed out. */
-  constructor(peers: Peers, token: Token, silenceMs: number, closed?: AbortSignal) {
+  constructor(peers: Peers, token: Token, silenceMs: number, ...closed: (AbortSignal | undefined)[]) {
     this.peer = peers.skipSilent(0);
     this.#peers = peers;
     this.#token = token;
@@ -104,20 +104,25 @@ export class Requester {
     const base = `http${this.url.slice(2)}`;
     const { peer } = this;
     const abort = new AbortController();
-    const signal = anySignal(abort.signal, this.#closed, init.signal);
+    const { signal } = abort;
+    const cancellers = [...this.#closed, init.signal];
     const silenceMs = this.#silenceMs * (1 + Math.floor(this.timeouts / this.#peers.urls.length));
     const confirm = this.isBuffered && (isLarge || this.timeouts) ? () => checkReady(base, signal) : undefined;
-    const inTime = async <Result>(pending: Promise<Result>, extraMs = 0): Promise<Result> => {
+    const inTime = async <Result>(wait: () => Promise<Result>, extraMs = 0): Promise<Result> => {
       const stopWatching = watchSilence(silenceMs + extraMs, () => abort.abort(new Error("timeout")), confirm);
+      // Only for each wait, because a caller need not read the body, and nothing else marks the end of the request.
+      const release = abortWith(abort, ...cancellers);
       try {
-        return await pending;
+        return await wait();
       } catch (cause) {
-        const isTimeout = abort.signal.aborted;
+        const isCancelled = cancellers.some((canceller) => canceller?.aborted);
+        const isTimeout = signal.aborted && !isCancelled;
         abort.abort();
-        if (!this.#isCheck && !this.#closed?.aborted && !init.signal?.aborted) this.#peers.noteSilence(peer);
+        if (!this.#isCheck && !isCancelled) this.#peers.noteSilence(peer);
         const error = clientError("unavailable", `${url}: ${corsHint(url, cause) || String(cause)}`, cause);
         throw Object.assign(error, { isTimeout });
       } finally {
+        release();
         stopWatching();
       }
     };
@@ -127,13 +132,13 @@ export class Requester {
       // Proxies log URLs, so the token goes there only if a header cannot hold its characters.
       if (token && /[^ -~]/.test(token.trim())) params.set("token", token);
       else if (token) headers.set("authorization", `Bearer ${token.trim()}`);
-      return inTime(fetchAsUser(`${base}/${path}?${String(params)}`, { ...init, headers, signal }), waitMs);
+      return inTime(() => fetchAsUser(`${base}/${path}?${String(params)}`, { ...init, headers, signal }), waitMs);
     });
     const { status, headers, body } = response;
     this.#peers.isBuffered = body === undefined;
     if (status >= 400) {
       const { prefix } = (query ?? {}) as { prefix?: string };
-      const error = refusal(url, prefix, response, await inTime(response.text()).finally(() => abort.abort()));
+      const error = refusal(url, prefix, response, await inTime(() => response.text()).finally(() => abort.abort()));
       if (error.reply) this.#peers.noteAnswer(peer);
       else if (GATEWAY_FAILURES.includes(status)) this.#peers.noteSilence(peer);
       throw error;
@@ -142,9 +147,9 @@ export class Requester {
     async function* chunks(): AsyncGenerator<Uint8Array<ArrayBuffer>> {
       try {
         // React Native's `fetch` has no streams.
-        if (body === undefined) yield new Uint8Array(await inTime(response.arrayBuffer()));
+        if (body === undefined) yield new Uint8Array(await inTime(() => response.arrayBuffer()));
         const reader = body?.getReader();
-        if (reader) for (let part; !(part = await inTime(reader.read())).done;) yield part.value;
+        if (reader) for (let part; !(part = await inTime(() => reader.read())).done;) yield part.value;
       } finally {
         abort.abort();
       }
@@ -199,7 +204,7 @@ export class Requester {
   async check(peer: number, path: string, call?: Call): Promise<"served" | "refused" | "unavailable"> {
     if (!this.#peers.claimCheck(peer)) return "unavailable";
     const token = new Tokens(() => this.#token.get() as Promise<string>).forScope({});
-    const checker = new Requester(this.#peers, token, this.#silenceMs, this.#closed);
+    const checker = new Requester(this.#peers, token, this.#silenceMs, ...this.#closed);
     checker.peer = peer;
     checker.#isCheck = true;
     try {

@@ -3,7 +3,7 @@ import { getEventListeners } from "node:events";
 import * as fc from "fast-check";
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { startPeer, until } from "@yarrow/core/test/peers.ts";
-import { anySignal } from "../../src/base/signals.ts";
+import { abortWith } from "../../src/base/signals.ts";
 import { fromBase64, toBase64 } from "../../src/wire/base64.ts";
 import { Wire, startClient, storedText, textOf, useTransport } from "../clients.ts";
 import { put } from "../collection/collections.ts";
@@ -27,10 +27,24 @@ it("[WEB105] signals are joined without AbortSignal.any, and then leave no liste
   AbortSignal.any = undefined;
   onTestFinished(() => void (AbortSignal.any = any));
   const [lasting, own] = [new AbortController(), new AbortController()];
-  const joined = anySignal(lasting.signal, undefined, own.signal);
-  expect(joined.aborted).toBe(false);
+  const [early, late] = [new AbortController(), new AbortController()];
+  const releases = [abortWith(early, lasting.signal, undefined, own.signal)];
+  expect(early.signal.aborted).toBe(false);
   own.abort("why");
-  expect([joined.reason, anySignal(lasting.signal, own.signal).reason]).toEqual(["why", "why"]);
+  releases.push(abortWith(late, lasting.signal, own.signal));
+  expect([early.signal.reason, late.signal.reason]).toEqual(["why", "why"]);
+  for (const release of releases) release();
+  expect(getEventListeners(lasting.signal, "abort")).toEqual([]);
+});
+
+it("[WEB105] the followers of a signal share one listener, and a released one is not aborted", () => {
+  const lasting = new AbortController();
+  const followers = Array.from({ length: 20 }, () => new AbortController());
+  const [release] = followers.map((follower) => abortWith(follower, lasting.signal));
+  expect(getEventListeners(lasting.signal, "abort")).toHaveLength(1);
+  release();
+  lasting.abort();
+  expect(followers.map(({ signal }) => signal.aborted)).toEqual(followers.map((_, index) => index > 0));
   expect(getEventListeners(lasting.signal, "abort")).toEqual([]);
 });
 

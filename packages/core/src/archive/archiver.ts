@@ -11,6 +11,7 @@
  *    changes, backfills and erasures. The `audit` lane writes manifests and looks for missing objects.
  * 5. One lane may advance the mark while another is waiting, so the mark never moves backwards.
  */
+import { abortWith } from "@yarrow/client/wire";
 import { YarrowError } from "@yarrow/protocol";
 import type { ClusterId, PeerId } from "@yarrow/protocol";
 import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
@@ -172,7 +173,9 @@ export class Archiver {
    */
   async run(closing: AbortSignal): Promise<void> {
     const failed = new AbortController();
-    const signal = AbortSignal.any([closing, failed.signal]);
+    const stopped = new AbortController();
+    const release = abortWith(stopped, closing, failed.signal);
+    const { signal } = stopped;
     const { storage, keepMs, report } = this.#parts;
     const written = ({ bytes }: { readonly bytes: number }): void => report({ kind: "written", bytes });
     const hasChanged = (): boolean => {
@@ -193,6 +196,7 @@ export class Archiver {
       ),
     ];
     await Promise.all(loops.map((loop) => loop.catch((error: unknown) => failed.abort(error))));
+    release();
     stopPolling();
     leave();
     failed.signal.throwIfAborted();

@@ -2,6 +2,7 @@
  * The main-thread side of archiving: joins the archive thread, joins again if the archiver fails, and turns its reports
  * into status, log lines and problems. The peer never waits for an upload.
  */
+import { abortWith } from "@yarrow/client/wire";
 import type { Store } from "@yarrow/replica";
 import { sleep } from "../base/time/background.ts";
 import type { Delays } from "../base/time/delays.ts";
@@ -112,7 +113,8 @@ export class PeerArchive {
    * if the object store is too slow or unreachable; the erasure then completes in the background.
    */
   async erase(name: string, signal: AbortSignal): Promise<number | undefined> {
-    const deadline = AbortSignal.any([signal, AbortSignal.timeout(ERASING_MS)]);
+    const deadline = new AbortController();
+    const release = abortWith(deadline, signal, AbortSignal.timeout(ERASING_MS));
     let told: ((name: string, objects: number) => void) | undefined;
     const erased = new Promise<number>((resolve) => {
       told = (erasedName, objects) => erasedName === name && resolve(objects);
@@ -120,11 +122,12 @@ export class PeerArchive {
     });
     this.#tenancy?.send({ kind: "erase", name });
     try {
-      return await unlessAborted(erased, deadline);
+      return await unlessAborted(erased, deadline.signal);
     } catch {
       signal.throwIfAborted();
       return undefined;
     } finally {
+      release();
       if (told !== undefined) this.#erasing.delete(told);
     }
   }

@@ -1,6 +1,7 @@
 /** The backup queue of a running peer: runs one backup at a time and tracks the results. */
 import fs from "node:fs";
 import path from "node:path";
+import { abortWith } from "@yarrow/client/wire";
 import type { Incarnation } from "@yarrow/protocol";
 import { YarrowError } from "@yarrow/protocol";
 import { messageOf } from "../base/errors/error-message.ts";
@@ -90,9 +91,11 @@ export class Backups {
     options.signal?.throwIfAborted();
     const before = this.#current;
     const job = { file: path.resolve(file), force, bytesPerSecond: maxBytesPerSecond, order };
-    const signal = AbortSignal.any([this.#closing.signal, ...(options.signal === undefined ? [] : [options.signal])]);
+    const cancelled = new AbortController();
+    const release = abortWith(cancelled, this.#closing.signal, options.signal);
+    const { signal } = cancelled;
     const begin = (): Promise<BackupManifest> => backupSlots.run(() => this.#run(job, options), signal);
-    const run = this.#turn(before, signal, options).then(begin);
+    const run = this.#turn(before, signal, options).then(begin).finally(release);
     this.#current = Promise.allSettled([before, run]);
     return run;
   }
@@ -136,11 +139,13 @@ export class Backups {
       if (held) store.holdCheckpoints(false);
       held = false;
     };
+    const cancelled = new AbortController();
+    const release = abortWith(cancelled, signal, this.#closing.signal);
     try {
       const manifest = await runBackup(
         { kind: "write", folder, ...job },
         {
-          signal: signal === undefined ? this.#closing.signal : AbortSignal.any([signal, this.#closing.signal]),
+          signal: cancelled.signal,
           onProgress: (progress) => {
             this.#status = { ...this.#status, running: progress };
             // After the copy stage, the thread has released its snapshot and checkpointed the write-ahead log.
@@ -164,6 +169,7 @@ export class Backups {
       throw error;
     } finally {
       this.#status = { ...this.#status, running: undefined };
+      release();
       letGo();
       ended();
     }

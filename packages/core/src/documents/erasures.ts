@@ -4,6 +4,7 @@
  * projection, which this module scrubs in the background. The database records that a scrub is due, so it resumes after
  * a crash.
  */
+import { abortWith } from "@yarrow/client/wire";
 import { ERASURE_STEP, isAlive, lastErasure, YarrowError } from "@yarrow/protocol";
 import { checkName, StoreFullError } from "@yarrow/replica";
 import type { DocumentRow, Fact } from "@yarrow/replica";
@@ -219,7 +220,9 @@ export class Erasures {
     const erased = [...former].flatMap((one) => this.#companions.erased(one));
     const hidden = [...this.#companions.outdated(name), ...erased, ...this.#parts.filesOf(name)];
     const names = [name, ...former, ...hidden.map((row) => row.name)];
-    const counts = await Promise.all(names.map((one) => archive.erase(one, this.#unlessClosed(signal))));
+    const ended = new AbortController();
+    const release = abortWith(ended, signal, this.#closing.signal);
+    const counts = await Promise.all(names.map((one) => archive.erase(one, ended.signal))).finally(release);
     // An object usually holds several of these documents, so the counts cannot be added.
     return {
       objects: counts.includes(undefined) ? undefined : counts.reduce((most, count) => Math.max(most!, count!)),
@@ -233,11 +236,14 @@ export class Erasures {
   async wiped(signal: AbortSignal | undefined, timeoutMs: number = WIPED_MS): Promise<void> {
     checkTimeout(timeoutMs);
     const timeout = AbortSignal.timeout(timeoutMs);
+    const ended = new AbortController();
+    const release = abortWith(ended, signal, this.#closing.signal, timeout);
     try {
-      const ended = AbortSignal.any([this.#unlessClosed(signal), timeout]);
-      if (this.#running !== undefined) await unlessAborted(this.#running, ended);
+      if (this.#running !== undefined) await unlessAborted(this.#running, ended.signal);
     } catch (error) {
       throw error === timeout.reason ? notYetWiped(timeoutMs) : error;
+    } finally {
+      release();
     }
     if (!this.#isUnfit) return;
     throw new YarrowError("YARROW_STORE_FAILED", UNFIT, {
@@ -249,11 +255,6 @@ export class Erasures {
   async close(reason: Error): Promise<void> {
     this.#closing.abort(reason);
     await this.#running;
-  }
-
-  #unlessClosed(signal: AbortSignal | undefined): AbortSignal {
-    const { signal: closing } = this.#closing;
-    return signal === undefined ? closing : AbortSignal.any([signal, closing]);
   }
 
   #wipe(): void {

@@ -1,4 +1,5 @@
 /** An adapter between the HTTP API and the Fetch API, for frameworks that use `Request` and `Response`. */
+import { childController } from "../base/concurrency/child-controller.ts";
 import type { HttpRequest } from "./guard.ts";
 import type { Reply } from "./reply.ts";
 
@@ -7,7 +8,7 @@ export async function answerFetch(
   respond: (request: HttpRequest, done: AbortSignal) => Promise<Reply>,
 ): Promise<Response> {
   const { pathname, searchParams } = new URL(request.url);
-  const done = new AbortController();
+  const done = childController(request.signal);
   const converted: HttpRequest = {
     method: request.method,
     path: pathname,
@@ -17,7 +18,7 @@ export async function answerFetch(
     wasRead: () => request.bodyUsed || request.body?.locked === true,
     source: { headers: Object.fromEntries(request.headers), url: request.url },
   };
-  const { status, headers, body } = await respond(converted, AbortSignal.any([request.signal, done.signal]));
+  const { status, headers, body } = await respond(converted, done.signal);
   const isEmpty = status === 204 || status === 304 || request.method === "HEAD";
   if (!isEmpty && typeof body !== "string" && !(body instanceof Uint8Array))
     return new Response(streamOf(body, done), { status, headers });

@@ -6,6 +6,7 @@
  *    them, which commits the edits that were still queued.
  * 3. Background work is hurried only when nothing is left to exchange, so that it sees all edits of an outage at once.
  */
+import { abortWith } from "@yarrow/client/wire";
 import { YarrowError } from "@yarrow/protocol";
 import type { Peer } from "../api/peer.ts";
 import type { SettledOptions } from "../api/settled.ts";
@@ -49,13 +50,16 @@ export async function settled<Doc>(
   const settling = new Settling(Array.from(list, lookUp));
   const late = new AbortController();
   const timer = setTimeout(() => late.abort(), Math.min(timeoutMs, TIMER_MS_MAX));
+  const ended = new AbortController();
+  const release = abortWith(ended, signal, late.signal);
   try {
-    await settling.run(signal === undefined ? late.signal : AbortSignal.any([signal, late.signal]));
+    await settling.run(ended.signal);
   } catch (error) {
     throw late.signal.aborted && error === late.signal.reason
       ? timedOut(timeoutMs, [...new Set(settling.describe())])
       : error;
   } finally {
+    release();
     clearTimeout(timer);
   }
 }

@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { workerData } from "node:worker_threads";
+import { abortWith } from "@yarrow/client/wire";
 import type { ArchiveCommand, ArchiveReport, ArchiveSetup, ProbeReport } from "../archive/archive-messages.ts";
 import { Archiver } from "../archive/archiver.ts";
 import { openObjectStore } from "../archive/object-store/open-object-store.ts";
@@ -56,7 +57,9 @@ async function archive(tenant: Tenant<ArchiveSetup, ArchiveCommand, ArchiveRepor
     if (withSnapshot(folder, (store) => store.readPhase()) === "apart") {
       report({ kind: "state", failure: APART, isComplete: false, waitingRows: 0, waitingSinceMs: startedMs });
     }
-    await sleep(LOOK_MS, undefined, { signal: AbortSignal.any([signal, hurried.signal]) }).catch(() => undefined);
+    const release = abortWith(hurried, signal);
+    await sleep(LOOK_MS, undefined, { signal: hurried.signal }).catch(() => undefined);
+    release();
     hurried = new AbortController();
     archiver = Archiver.open(parts);
   }

@@ -13,6 +13,7 @@ import type { Stats } from "node:fs";
 import { lstat, mkdir, open, opendir, stat } from "node:fs/promises";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
+import { abortWith } from "@yarrow/client/wire";
 import { YarrowError } from "@yarrow/protocol";
 import { removeAsync, renameAsync } from "../../base/files/held-files.ts";
 import { unlessAborted } from "../../base/concurrency/unless-aborted.ts";
@@ -168,8 +169,10 @@ class FileStore implements ObjectStore {
   async #step<T>(failure: string, work: () => Promise<T>, signal?: AbortSignal): Promise<T> {
     signal?.throwIfAborted();
     const late = AbortSignal.timeout(STEP_TIMEOUT_MS);
+    const ended = new AbortController();
+    const release = abortWith(ended, signal, late);
     try {
-      return await unlessAborted(work(), signal === undefined ? late : AbortSignal.any([signal, late]));
+      return await unlessAborted(work(), ended.signal);
     } catch (error) {
       if (signal?.aborted === true) throw error;
       const hint = HINTS[(error as NodeJS.ErrnoException).code ?? ""];
@@ -179,6 +182,8 @@ class FileStore implements ObjectStore {
         `${this.url}: ${failure}: ${detail}`,
         { cause: error, hint: hint ?? "Check that disk, or the connection to its file server." },
       );
+    } finally {
+      release();
     }
   }
 }

@@ -9,6 +9,7 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import { AwsV4Signer } from "aws4fetch";
+import { abortWith } from "@yarrow/client/wire";
 import { YarrowError } from "@yarrow/protocol";
 import { defaultAuthorities } from "../../base/network/trusted-authorities.ts";
 import type { TrustedRequest } from "../../base/network/trusted-authorities.ts";
@@ -147,11 +148,12 @@ export class S3Client {
       setTimeout(() => late.abort(), timeMs + (bytes / BYTES_PER_SECOND_MIN) * 1_000);
     const startedAt = performance.now();
     let timer = end(request.body?.bytes.length ?? 0);
+    const release = abortWith(late, signal);
     try {
       const { url, init } = await this.#sign(request, signing);
       const response = await defaultAuthorities().fetch(url, {
         ...init,
-        signal: signal === undefined ? late.signal : AbortSignal.any([signal, late.signal]),
+        signal: late.signal,
       });
       const { status, headers, ok } = response;
       clearTimeout(timer);
@@ -180,6 +182,7 @@ export class S3Client {
       const failure = unreachable(this.#host(), detail);
       return { failure, cause, retryAfterMs: 0, lateAfterMs, dateMs: Number.NaN };
     } finally {
+      release();
       clearTimeout(timer);
     }
   }

@@ -1,6 +1,7 @@
 /** The files of documents on a running peer. It is loaded on first use; see the README for the design. */
 import { randomUUID } from "node:crypto";
 import { Readable } from "node:stream";
+import { abortWith } from "@yarrow/client/wire";
 import { YarrowError, isAlive, lastErasure } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
 import { nextTurn } from "../../base/time/background.ts";
@@ -147,7 +148,7 @@ export class PeerFiles {
     if (bytes !== undefined) this.#checkAddition(target, bytes);
     const spool = new Spool(store.folder);
     try {
-      await spool.fill(content, AbortSignal.any([closing, ...(signal ? [signal] : [])]));
+      await spool.fill(content, closing, signal);
       if (bytes !== undefined && bytes !== spool.bytes) {
         const message = `the body has ${spool.bytes} bytes, but \`bytes\` declares ${bytes}; nothing was stored`;
         throw new YarrowError("YARROW_CONFIG_INVALID", message);
@@ -333,8 +334,10 @@ export class PeerFiles {
     try {
       if (how !== "copied") this.#checkLimits(owner, home.name);
       await this.#parts.unfinished.during(path, (marker, interrupted) => {
-        const signal = options.signal ? AbortSignal.any([interrupted, options.signal]) : interrupted;
-        return writeFile(this.#parts, { name: home.name, upload, description, source, marker }, { ...options, signal });
+        const ended = new AbortController();
+        const release = abortWith(ended, interrupted, options.signal);
+        const file = { name: home.name, upload, description, source, marker };
+        return writeFile(this.#parts, file, { ...options, signal: ended.signal }).finally(release);
       });
     } finally {
       this.#writing.delete(upload);

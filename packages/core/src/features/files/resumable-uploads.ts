@@ -11,6 +11,7 @@
  */
 import { randomBytes } from "node:crypto";
 import type { FileHandle } from "node:fs/promises";
+import { abortWith } from "@yarrow/client/wire";
 import { nextTurn } from "../../base/time/background.ts";
 import type { LogLine } from "../../base/monitoring/log.ts";
 import { NameLocks } from "../../base/concurrency/name-locks.ts";
@@ -208,7 +209,7 @@ export class ResumableUploads {
   }
 
   /** See invariant 2. `signal` cancels only the wait. Returns the record as `work` has left it. */
-  #inTurn(
+  async #inTurn(
     entry: Entry,
     signal: AbortSignal | undefined,
     work: (interrupted: AbortSignal) => Promise<void>,
@@ -235,13 +236,17 @@ export class ResumableUploads {
   async #append(entry: Entry, part: UploadPart, signal?: AbortSignal): Promise<UploadRecord> {
     const { folder, closing, check, commit } = this.#parts;
     const { record } = entry;
+    const ended = new AbortController();
+    const release = abortWith(ended, closing, entry.removed.signal);
     const result = await this.#inTurn(entry, signal, async (interrupted) => {
       const { offset, bytes, target } = record;
       if (part.offset !== offset)
         throw new ResumableError("offset", `the upload continues at offset ${offset}, not ${part.offset}`, offset);
       if (offset + (part.bytes ?? 0) > bytes) throw tooLong(record);
-      const ended = AbortSignal.any([closing, entry.removed.signal]);
-      const chunks = chunksOf(part.chunks, AbortSignal.any([ended, interrupted]));
+      const reading = new AbortController();
+      // Both signals go away with this call, so there is nothing to release.
+      abortWith(reading, ended.signal, interrupted);
+      const chunks = chunksOf(part.chunks, reading.signal);
       if (record.sha256 !== undefined) {
         for await (const chunk of chunks) if (chunk.length > 0) throw tooLong(record);
         return;
@@ -256,7 +261,7 @@ export class ResumableUploads {
         if ((await this.#receive(entry, file, chunks)) < bytes) return;
         await checkUploadFits(folder.dataFolder, bytes);
         const source = await sourceOf(file, bytes);
-        await commit(target, source, ended);
+        await commit(target, source, ended.signal);
         expendables.delete(entry);
         record.offset = bytes;
         record.sha256 = source.sha256;
@@ -264,7 +269,7 @@ export class ResumableUploads {
         await file.close();
       }
       await folder.save(record);
-    });
+    }).finally(release);
     if (result.sha256 !== undefined) await this.#forgetOldest();
     return result;
   }

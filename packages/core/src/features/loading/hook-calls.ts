@@ -1,4 +1,5 @@
 /** Calls the `load` hook within its limits of time, concurrency and memory, and reports its failures. */
+import { abortWith } from "@yarrow/client/wire";
 import { YarrowError } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import type { Replica } from "@yarrow/replica";
@@ -163,7 +164,9 @@ export class HookCalls {
 
   /** The application's Yjs state of a document, if it has one. It takes no slot, because `ask` may be holding the last. */
   async peek(name: string, aborted: AbortSignal): Promise<Uint8Array | undefined> {
-    const signal = AbortSignal.any([aborted, AbortSignal.timeout(LOAD_TIMEOUT_MS)]);
+    const ended = new AbortController();
+    const release = abortWith(ended, aborted, AbortSignal.timeout(LOAD_TIMEOUT_MS));
+    const { signal } = ended;
     const memory = new LoadMemory(signal);
     try {
       const answer = await unlessAborted((async () => this.#parts.hook.load({ name, reload: true, signal }))(), signal);
@@ -175,6 +178,7 @@ export class HookCalls {
       aborted.throwIfAborted();
       return undefined;
     } finally {
+      release();
       memory.release();
     }
   }

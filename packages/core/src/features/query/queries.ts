@@ -11,6 +11,7 @@
  * call cannot be terminated. Each SQL query gets a fresh connection, so it cannot affect the next one.
  */
 import path from "node:path";
+import { abortWith } from "@yarrow/client/wire";
 import { YarrowError } from "@yarrow/protocol";
 import { endOfPrefix, lacksFirstEdit } from "@yarrow/replica";
 import type { Fact, Store } from "@yarrow/replica";
@@ -296,13 +297,15 @@ export class Queries {
     const projection = this.#projection!;
     const late = new AbortController();
     const timer = setTimeout(() => late.abort(), waitMs);
-    const signal = AbortSignal.any([ended, late.signal]);
+    const release = abortWith(late, ended);
+    const { signal } = late;
     try {
       while (!isOver() && !signal.aborted) {
         await projection.changed(signal);
         this.#assertOn();
       }
     } finally {
+      release();
       clearTimeout(timer);
     }
     ended.throwIfAborted();

@@ -3,6 +3,7 @@
  * writes share their commits, and the writer creates new records in batches. The writes to one name keep their order.
  */
 import { setMaxListeners } from "node:events";
+import { abortWith } from "@yarrow/client/wire";
 import { stringifyJson } from "@yarrow/content";
 import { YarrowError } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
@@ -78,7 +79,9 @@ export async function writeEach(
   const names = namesOf(records);
   const { copies, timeoutMs, isImport, describe = (error) => error.message } = request;
   parts.writer.check("records", request);
-  const signal = request.signal && AbortSignal.any([request.signal]);
+  const cancelled = new AbortController();
+  const release = abortWith(cancelled, request.signal);
+  const signal = request.signal && cancelled.signal;
   if (signal !== undefined) setMaxListeners(0, signal);
   const asking = new NameLocks();
   // With the `load` hook, a name that this peer has never used may still have a record.
@@ -122,7 +125,7 @@ export async function writeEach(
   };
   // Patches are computed in slices of limited time, but all deletions that are under way would share one step.
   const atOnce = mayBatch && !records.some(asksToDelete) ? BATCH_DOCUMENTS_MAX : RECORDS_WRITING_MAX;
-  const results = writeInTurns(names, atOnce, write);
+  const results = writeInTurns(names, atOnce, write).finally(release);
   // A batch that has been sent no longer listens to the signal.
   return mayBatch && signal !== undefined ? unlessAborted(results, signal) : results;
 }

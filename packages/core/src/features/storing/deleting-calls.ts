@@ -4,6 +4,7 @@
  *
  * The database never makes the call fail. Whatever the call leaves undone, the consumer group does later, and reports.
  */
+import { abortWith } from "@yarrow/client/wire";
 import { isAlive } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
 import { NameLocks } from "../../base/concurrency/name-locks.ts";
@@ -88,7 +89,7 @@ export class DeletingCalls {
     const stores = readEntries(store, document).flatMap((entry) =>
       entry.kind === "stored" && entry.id !== undefined ? markOfFact(document.incarnation, `store ${entry.id}`) : [],
     );
-    const row = await calls.read(name, this.#untilClosed()).catch(unlessRefused);
+    const row = await this.#untilClosed((signal) => calls.read(name, signal)).catch(unlessRefused);
     const facts = await factsOf(this.#parts, name, row);
     const evidence: RowEvidence = (incarnation) => ({
       marks: [...stores, ...facts.map((fact) => markOfFact(incarnation, fact))],
@@ -108,8 +109,9 @@ export class DeletingCalls {
     if (row === undefined) return recordAbsence(this.#parts, document);
     if (!isAlive(document.incarnation) && owesDeletion(this.#parts, document)) await this.#addMarks(deletion, evidence);
     await this.#whileAnswering(call, (givenUp) => {
-      const occasion = { editors: [], signal: this.#untilClosed(), isInCall: () => !givenUp.aborted };
-      return this.#removals.run(() => keeper.remove(document, row, occasion), givenUp);
+      const remove = (signal: AbortSignal): Promise<unknown> =>
+        keeper.remove(document, row, { editors: [], signal, isInCall: () => !givenUp.aborted });
+      return this.#removals.run(() => this.#untilClosed(remove), givenUp);
     });
     if (owesDeletion(this.#parts, deletion))
       await writer.merge({ name: owedRecord(deletion), incarnation: 2 }, LOCAL, name);
@@ -141,7 +143,9 @@ export class DeletingCalls {
   }
 
   /** Each call has its own signal, because Node.js warns of many listeners on one. */
-  #untilClosed(): AbortSignal {
-    return AbortSignal.any([this.#parts.closing]);
+  #untilClosed<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    const closed = new AbortController();
+    const release = abortWith(closed, this.#parts.closing);
+    return work(closed.signal).finally(release);
   }
 }

@@ -1,4 +1,5 @@
 /** Wires the `store` hook, runs its consumer group while the peer is a writer, and implements `flush` and `reset`. */
+import { abortWith } from "@yarrow/client/wire";
 import { YarrowError } from "@yarrow/protocol";
 import type { Replica } from "@yarrow/replica";
 import type { ConsumeHandler, Consumer, FlushOptions } from "../../api/consumers.ts";
@@ -139,10 +140,11 @@ export class PeerRows {
     const late = new AbortController();
     const message = `the application has not finished with ${name} in time, and may still do so`;
     const timer = setTimeout(() => late.abort(new YarrowError("YARROW_TIMEOUT", message)), Math.min(ms, TIMER_MS_MAX));
-    const ended = AbortSignal.any([late.signal, this.#parts.closing, ...(signal === undefined ? [] : [signal])]);
+    const release = abortWith(late, this.#parts.closing, signal);
     try {
-      return await unlessAborted(work(ended), ended);
+      return await unlessAborted(work(late.signal), late.signal);
     } finally {
+      release();
       clearTimeout(timer);
     }
   }
