@@ -44,6 +44,7 @@ export interface ArchiveState {
 
 export interface ArchiveSetup extends ArchiveOptions {
   readonly folder: string;
+  readonly historyMs: number;
   /** Shared memory that holds the low 32 bits of the last sequence number. */
   readonly logVersion: Int32Array;
   readonly delays: ArchiveDelays;

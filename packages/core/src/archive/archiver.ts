@@ -40,7 +40,7 @@ import { DeduplicationIndex } from "./deduplication-index.ts";
 import { eraseFrom } from "./erase-archived.ts";
 import { describeMissing } from "./find-missing.ts";
 import type { MissingObject } from "./find-missing.ts";
-import { clusterKey, KeyMaker } from "./keys.ts";
+import { clusterKey, KEEP_DELETED_KEY, KeyMaker } from "./keys.ts";
 import { beginWalk, compareWithArchive, NOT_RESTORED_MAX, readWhole } from "./backfill.ts";
 import { LogAges } from "./log-ages.ts";
 import { readTail } from "./log-tail.ts";
@@ -77,6 +77,8 @@ export interface ArchiverParts {
   /** Without them, the archiver shares no budgets with others. */
   readonly caches?: SpaceCaches;
   readonly keepMs: number | undefined;
+  /** The peer's history window. Without it, this peer's bases keep all deleted content. */
+  readonly historyMs?: number;
   readonly report: (report: ArchiveReport) => void;
   /** A number that changes soon after the log does. With it, an idle archiver needs no database connection. */
   readonly logVersion?: () => number;
@@ -89,6 +91,8 @@ interface Identity {
   readonly peerId: PeerId;
   readonly clusterId: ClusterId;
   readonly epoch: string;
+  /** Whether the peer has or had `keepDeleted`. */
+  readonly keepsDeleted: boolean;
 }
 
 export class Archiver {
@@ -140,7 +144,8 @@ export class Archiver {
       const boots = store.listBoots();
       const epoch = boots.at(-1)?.epoch;
       if (clusterId === undefined || epoch === undefined || store.readPhase() !== undefined) return undefined;
-      const identity = { peerId: store.readPeerId(), clusterId, epoch };
+      const keepsDeleted = store.readKeepDeleted() !== "never";
+      const identity = { peerId: store.readPeerId(), clusterId, epoch, keepsDeleted };
       const mark = readMark(parts.folder, parts.storage.url, boots);
       if (mark !== undefined || !isStarting) return new Archiver(parts, identity, mark);
       // Clients may have written while this thread was starting. A backfill would find that, but a shutdown does not wait for one.
@@ -183,7 +188,10 @@ export class Archiver {
       this.#maintainedThrough = last;
       return last !== before;
     };
-    const maintenance = new Maintenance({ storage, keepMs, keys: this.#keys, written, now: Date.now, hasChanged });
+    // Maintenance does not wait for this peer to mark the archive.
+    const historyMs = this.#identity.keepsDeleted ? undefined : this.#parts.historyMs;
+    const keys = this.#keys;
+    const maintenance = new Maintenance({ storage, keepMs, historyMs, keys, written, now: Date.now, hasChanged });
     signal.addEventListener("abort", () => this.#resumeLanes(true));
     const stopPolling = onInterval(this.#delays.turnMs, () => this.#resumeIdleLanes());
     const leave = batches.join((share) => (this.#batchBytes = Math.max(BATCH_BYTES_MIN, BATCH_BYTES * share)));
@@ -397,8 +405,8 @@ export class Archiver {
   }
 
   /**
-   * Checks that the archive belongs to this cluster, and marks it as such if it is new. Errors:
-   * YARROW_CLUSTER_MISMATCH.
+   * Checks that the archive belongs to this cluster, and writes the markers that it lacks. Every upload waits for the
+   * first check. Errors: YARROW_CLUSTER_MISMATCH.
    */
   async #checkCluster(signal: AbortSignal): Promise<void> {
     const { clusterId } = this.#identity;
@@ -411,6 +419,9 @@ export class Archiver {
         `${this.#parts.storage.url} holds the archive of cluster ${about.clusterId}, but this peer belongs to cluster ${clusterId}`,
         { hint: "Give each cluster its own archive URL." },
       );
+    }
+    if (this.#identity.keepsDeleted && !about.keepsDeleted) {
+      await this.#parts.storage.put(KEEP_DELETED_KEY, Buffer.from("\n"), signal);
     }
     const isExpected = this.#mark.hasManifest === true && about.clusterId !== undefined;
     if (!isExpected && (await listManifests(this.#parts.storage, signal)).length === 0) {

@@ -5,7 +5,7 @@
 import { YarrowError } from "@yarrow/protocol";
 import type { ClusterId, DocumentKey } from "@yarrow/protocol";
 import { DamagedObjectError, ObjectGoneError } from "./object-errors.ts";
-import { logFrom, readAboutKey, readBaseKey, readLogKey } from "./keys.ts";
+import { KEEP_DELETED_KEY, logFrom, readAboutKey, readBaseKey, readLogKey } from "./keys.ts";
 import type { BaseObject, LogObject } from "./keys.ts";
 import type { ObjectStore } from "./object-store/object-store.ts";
 
@@ -16,6 +16,8 @@ export interface Contents {
   readonly sinceMs: number | undefined;
   /** The markers that record that time. The oldest one applies. */
   readonly since: readonly { readonly key: string; readonly ms: number }[];
+  /** Whether a peer that has or had `keepDeleted` has ever used the archive. */
+  readonly keepsDeleted: boolean;
   /** Oldest first. */
   readonly log: readonly LogObject[];
   readonly bases: readonly BaseObject[];
@@ -30,12 +32,19 @@ export interface Piece {
   readonly lastKey?: DocumentKey;
   /** In a base: whether the piece has edits to ended incarnations, which a later base drops. */
   readonly hasEnded?: true;
+  /** In a base: the number of its documents. Releases before 0.13.0 leave it out. */
+  readonly documents?: number;
+  /**
+   * In a base: a later base can drop more deleted content once this time has left the window. Null if there is nothing
+   * left to drop, and absent if nothing was dropped, as by releases before 0.13.0.
+   */
+  readonly recentMs?: number | null;
 }
 
 /** A sorted run: a sequence of objects whose rows are in order across all of them. */
 export type Run = readonly Piece[];
 
-/** A full snapshot, with one row per document. */
+/** A full snapshot. */
 export interface Base {
   readonly documents: number;
   readonly pieces: Run;
@@ -65,7 +74,9 @@ export async function listContents(storage: ObjectStore, signal?: AbortSignal): 
 export async function listAbout(storage: ObjectStore, signal?: AbortSignal): Promise<Omit<Contents, "log" | "bases">> {
   const clusterIds = new Set<ClusterId>();
   const since: { key: string; ms: number }[] = [];
+  let keepsDeleted = false;
   for await (const { key } of storage.list("about/", undefined, signal)) {
+    if (key === KEEP_DELETED_KEY) keepsDeleted = true;
     const about = readAboutKey(key);
     if (about.clusterId !== undefined) clusterIds.add(about.clusterId);
     if (about.sinceMs !== undefined) since.push({ key, ms: about.sinceMs });
@@ -80,7 +91,7 @@ export async function listAbout(storage: ObjectStore, signal?: AbortSignal): Pro
     );
   }
   const sinceMs = since.length === 0 ? undefined : Math.min(...since.map(({ ms }) => ms));
-  return { clusterId: [...clusterIds][0], sinceMs, since };
+  return { clusterId: [...clusterIds][0], sinceMs, since, keepsDeleted };
 }
 
 async function listBases(storage: ObjectStore, signal: AbortSignal | undefined): Promise<BaseObject[]> {

@@ -27,7 +27,11 @@ export interface ArchivedEnding extends EndedState {
 }
 
 /** In ascending order. Erased incarnations are left out. */
-export function unseenEndings(rows: readonly ArchiveRow[], folded: FoldedDocument, timeMs: number): ArchivedEnding[] {
+export function unseenEndings(
+  rows: readonly ArchiveRow[],
+  folded: Pick<FoldedDocument, "incarnation" | "fence">,
+  timeMs: number,
+): ArchivedEnding[] {
   if (folded.incarnation === 1) return [];
   const known = rows.filter(({ arrivedMs }) => arrivedMs <= timeMs);
   const ended = known.filter(

@@ -70,11 +70,15 @@ async function check(storage: ObjectStore, allBases: boolean, signal: AbortSigna
   };
   const newest = await basesAt(Infinity);
   const bases = new Map([...newest, ...(await basesAt(contents.sinceMs ?? 0))]);
+  const listed = new Set([...contents.log, ...contents.bases].map(({ key }) => key));
+  const unlisted = (keys: readonly string[]): string[] => keys.filter((key) => !listed.has(key));
   for (const { key } of allBases ? contents.bases : []) {
-    if (!bases.has(key)) bases.set(key, await readBase(storage, key, signal));
+    if (bases.has(key)) continue;
+    // Each base lists all earlier objects, and only the absent ones matter here.
+    const base = await readBase(storage, key, signal);
+    bases.set(key, { ...base, log: unlisted(base.log), bases: unlisted(base.bases) });
   }
   const held = new Set([...newest.values()].flatMap((base) => [...base.log, ...base.bases]));
-  const listed = new Set([...contents.log, ...contents.bases].map(({ key }) => key));
   const retired = new Set(manifests.retired);
 
   const recorded = new Set(manifests.lost.map(({ key }) => key));

@@ -14,6 +14,12 @@ export interface FoldedDocument extends WholeDocument {
   readonly changedMs: number;
 }
 
+/** A document whose updates have not been merged. */
+export interface DocumentOutline extends Omit<FoldedDocument, "update"> {
+  /** The rows with content of its last incarnation. */
+  readonly updates: readonly ArchiveRow[];
+}
+
 /**
  * Returns a document's incarnation and last change at a point in time. Incarnation 0 means that it did not exist yet.
  */
@@ -32,19 +38,27 @@ export function lastOf(
 }
 
 /** Returns undefined if the document did not exist yet. */
-export function fold({ name, key, rows }: ArchivedDocument, timeMs: number): FoldedDocument | undefined {
+export function fold(document: ArchivedDocument, timeMs: number): FoldedDocument | undefined {
+  const found = outline(document, timeMs);
+  if (found === undefined) return undefined;
+  const { name, key, incarnation, fence, updates, changedMs } = found;
+  const update = isAlive(incarnation) ? mergeUpdates(updates.map((row) => row.update)) : undefined;
+  return { name, key, incarnation, fence, update, changedMs };
+}
+
+/** Returns undefined if the document did not exist yet. */
+export function outline({ name, key, rows }: ArchivedDocument, timeMs: number): DocumentOutline | undefined {
   const { incarnation, changedMs } = lastOf(rows, timeMs);
   if (incarnation === 0) return undefined;
   const fence = new Set<number>();
-  const parts: Uint8Array[] = [];
+  const updates: ArchiveRow[] = [];
   for (const row of rows) {
     if (row.arrivedMs > timeMs) continue;
     for (const client of decodeFence(row.fence)) fence.add(client);
     if (row.update.length === 0) continue;
-    if (row.incarnation === incarnation) parts.push(row.update);
+    if (row.incarnation === incarnation) updates.push(row);
     // Fence the writers of earlier incarnations, so that they cannot bring deleted content back.
     else for (const { client } of scanUpdate(row.update, MERGED_LIMITS).sections) fence.add(client);
   }
-  const update = isAlive(incarnation) ? mergeUpdates(parts) : undefined;
-  return { name, key, incarnation, fence, update, changedMs };
+  return { name, key, incarnation, fence, updates, changedMs };
 }

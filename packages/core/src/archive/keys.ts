@@ -4,10 +4,11 @@
  *
  *   log/WRITTEN-OLDEST-NEWEST-PEER-BOOT-NUMBER-FIRST-LAST    changes
  *   base/NEWEST-WRITTEN-PEER-BOOT-NUMBER                     a full snapshot, as a list of pieces
- *   piece/WRITTEN-PEER-BOOT-NUMBER                           part of a base, with one row per document
+ *   piece/WRITTEN-PEER-BOOT-NUMBER                           part of a base
  *   manifest/WRITTEN-PEER-BOOT-NUMBER                        a list of objects that must exist
  *   about/cluster-ID                                         the cluster that owns the archive
  *   about/since-TIME-PEER                                    the earliest time that can be restored
+ *   about/keep-deleted                                       bases must keep deleted content
  *
  * Times are ms since the Unix epoch, in 13 digits. WRITTEN is by the writer's clock; the others are arrival times of
  * changes. FIRST and LAST are prefixes of the smallest and largest document key in the object. An object without them
@@ -17,11 +18,16 @@ import type { ClusterId, DocumentKey } from "@yarrow/protocol";
 import { KEY_DIGITS } from "./archive-row.ts";
 import type { ArchiveRow } from "./archive-row.ts";
 
+/** Never removed. Releases before 0.13.0 ignore it, and keep deleted content anyway. */
+export const KEEP_DELETED_KEY = "about/keep-deleted";
+
 /** A log object is not merged until it is this old, so that other peers can deduplicate against it first. */
 export const MERGED_AFTER_MS = 2 * 60_000;
 
 /** Ends the BOOT part of keys written by releases that keep manifests. Older releases accept it as part of BOOT. */
 const TRACKED = "_m";
+/** Precedes `TRACKED` in the key of a log object that a merge has filled. */
+const FULL = "_f";
 const MS_DIGITS = 13;
 const PEER_DIGITS = 12;
 const RANGE_DIGITS = 6;
@@ -35,6 +41,8 @@ export interface LogObject {
   readonly newestMs: number;
   /** The first digits of the peer's id. */
   readonly peer: string;
+  /** A merge has filled it, so merging it again would not reduce the number of objects. */
+  readonly isFull: boolean;
   /** Lower and upper bounds on the object's document keys. */
   readonly firstKey: DocumentKey;
   readonly lastKey: DocumentKey;
@@ -56,19 +64,20 @@ export class KeyMaker {
   /** `now` returns ms since the Unix epoch. */
   constructor(peerId: string, boot: string, now: () => number = Date.now) {
     this.peer = peerId.slice(0, PEER_DIGITS);
-    this.#boot = boot + TRACKED;
+    this.#boot = boot;
     this.#now = now;
   }
 
   /** Returns the key for a log object with these rows. */
-  log(rows: readonly ArchiveRow[]): string {
+  log(rows: readonly ArchiveRow[], isFull = false): string {
     const [oldestMs, newestMs] = rows.reduce(
       ([oldest, newest], { arrivedMs }) => [Math.min(oldest, arrivedMs), Math.max(newest, arrivedMs)],
       [Infinity, 0],
     );
     const keys = rows.map(({ key }) => key.slice(0, RANGE_DIGITS));
     const [first, last] = [keys.reduce((a, b) => (a < b ? a : b)), keys.reduce((a, b) => (a > b ? a : b))];
-    return `log/${digits(this.#now())}-${digits(oldestMs)}-${digits(newestMs)}-${this.#own()}-${first}-${last}`;
+    const own = this.#own(isFull ? FULL : "");
+    return `log/${digits(this.#now())}-${digits(oldestMs)}-${digits(newestMs)}-${own}-${first}-${last}`;
   }
 
   base(newestMs: number): string {
@@ -87,8 +96,8 @@ export class KeyMaker {
     return `about/since-${digits(ms)}-${this.peer}`;
   }
 
-  #own(): string {
-    return `${this.peer}-${this.#boot}-${++this.#number}`;
+  #own(mark = ""): string {
+    return `${this.peer}-${this.#boot}${mark}${TRACKED}-${++this.#number}`;
   }
 }
 
@@ -109,6 +118,7 @@ export function readLogKey(key: string, bytes: number): LogObject | undefined {
     key,
     bytes,
     peer,
+    isFull: key.includes(`${FULL}${TRACKED}-`),
     writtenMs: Number(written),
     oldestMs: Number(oldest),
     newestMs: Number(newest),

@@ -6,17 +6,19 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Slots } from "../base/concurrency/shared-slots.ts";
 import { ArchiveReader } from "./archive-reader.ts";
-import { listContents, sourcesAt } from "./contents.ts";
+import { isBaseDue } from "./base-schedule.ts";
+import { listAbout, listContents, sourcesAt } from "./contents.ts";
 import type { Contents } from "./contents.ts";
+import type { DeletionWindow } from "./deleted-content.ts";
 import { MERGED_AFTER_MS } from "./keys.ts";
 import type { KeyMaker, LogObject } from "./keys.ts";
 import { writeManifest } from "./manifest.ts";
-import { chooseMerge, mergeLog } from "./merge-log.ts";
+import { chooseMerges, mergeLog } from "./merge-log.ts";
 import { ObjectGoneError } from "./object-errors.ts";
 import type { WrittenObject } from "./object-writer.ts";
 import type { ObjectStore } from "./object-store/object-store.ts";
 import { applyRetention } from "./retention.ts";
-import { isBaseDue, writeBase } from "./write-base.ts";
+import { writeBase } from "./write-base.ts";
 
 const TURN_MS = 2 * 60_000;
 /**
@@ -25,10 +27,6 @@ const TURN_MS = 2 * 60_000;
 const RETRY_MS = 10_000;
 /** The interval while nothing changes. Objects still expire then. */
 const IDLE_TURN_MS = 6 * 3_600_000;
-/**
- * A base is written at least once per this fraction of the retention period. Data outlives the period by up to as much.
- */
-const BASE_SHARE = 1 / 8;
 /** Without a retention period, how long bases hold edits that a rename or a deletion had not seen. */
 const ENDED_KEPT_MS = 90 * 24 * 3_600_000;
 /** A peer that has written within this time is a candidate for doing the maintenance. */
@@ -44,6 +42,8 @@ export interface MaintenanceParts {
   readonly storage: ObjectStore;
   readonly keys: KeyMaker;
   readonly keepMs: number | undefined;
+  /** The peer's history window, for which bases keep deleted content. Without it, they keep all of it. */
+  readonly historyMs?: number | undefined;
   readonly written: (object: WrittenObject) => void;
   /** Returns ms since the Unix epoch. */
   readonly now: () => number;
@@ -100,19 +100,28 @@ export class Maintenance {
     const sources = await sourcesAt(storage, current, Infinity, signal);
     // Use a new reader each time, because its cache could bring back content that has been erased since.
     const reader = new ArchiveReader(storage, signal);
-    if (isBaseDue(sources, keepMs === undefined ? 0 : now() - keepMs * BASE_SHARE)) {
-      const base = await writeBase(reader, keys, current, sources, signal, now() - (keepMs ?? ENDED_KEPT_MS));
+    if (isBaseDue(contents, sources, { nowMs: now(), keepMs, deletions: this.#deletionWindow(contents) })) {
+      // A peer may have marked the archive and uploaded its first object while the first listing was under way.
+      const deletions = this.#deletionWindow(await listAbout(storage, signal));
+      const endedSinceMs = now() - (keepMs ?? ENDED_KEPT_MS);
+      const base = await writeBase(reader, keys, current, sources, signal, { endedSinceMs, deletions });
       await writeManifest(storage, keys, { objects: [base] }, signal);
     } else {
       const settled = sources.log.filter(({ writtenMs }) => writtenMs < now() - MERGED_AFTER_MS);
-      await this.#merge(reader, chooseMerge(settled), signal);
+      for (const objects of chooseMerges(settled)) await this.#merge(reader, objects, signal);
     }
     if (keepMs !== undefined) await applyRetention(storage, keys, contents, { nowMs: now(), keepMs }, signal);
   }
 
+  #deletionWindow({ keepsDeleted }: Pick<Contents, "keepsDeleted">): DeletionWindow | undefined {
+    const { historyMs, keepMs = Infinity, now } = this.#parts;
+    if (historyMs === undefined || keepsDeleted) return undefined;
+    const lengthMs = Math.min(historyMs, keepMs);
+    return { sinceMs: now() - lengthMs, lengthMs };
+  }
+
   /** The manifest comes before any deletion; otherwise the merged objects would look lost. */
   async #merge(reader: ArchiveReader, small: readonly LogObject[], signal: AbortSignal): Promise<void> {
-    if (small.length === 0) return;
     const { storage, keys, written, now } = this.#parts;
     const objects: string[] = [];
     const onWritten = (object: WrittenObject): void => {
@@ -133,10 +142,13 @@ export class Maintenance {
     for (const key of keys) this.#replaced.delete(key);
   }
 
-  /** Among the peers that wrote recently, the one with the smallest id does the maintenance. */
+  /**
+   * Among the peers that wrote recently, the one with the smallest id does the maintenance. Once retention has removed
+   * the whole log, any peer does, because the bases may still have deleted content to drop.
+   */
   #isOurs({ log }: Contents): boolean {
     const present = log.filter(({ writtenMs }) => writtenMs > this.#parts.now() - PRESENT_MS);
     const [first] = (present.length === 0 ? log : present).map(({ peer }) => peer).sort();
-    return first === this.#parts.keys.peer;
+    return first === undefined || first === this.#parts.keys.peer;
   }
 }

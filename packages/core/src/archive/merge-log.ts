@@ -9,7 +9,7 @@ import type { ArchiveRow } from "./archive-row.ts";
 import type { KeyMaker, LogObject } from "./keys.ts";
 import { ObjectWriter } from "./object-writer.ts";
 import type { WrittenObject } from "./object-writer.ts";
-import { readUnion } from "./union.ts";
+import { ALL_KEYS, PART_BYTES, readUnion } from "./union.ts";
 
 /**
  * The number of objects per merge, and the size ratio between tiers. Lower: fewer requests per document, but more
@@ -19,15 +19,21 @@ const TOGETHER = 16;
 const SMALLEST_BYTES = 16 * 1024;
 /** Larger objects are not merged, because a read fetches only a small part of them anyway. */
 const MERGED_BYTES_MAX = 4 * 1024 * 1024;
+/** The limits of one merge. A backlog takes several turns. */
+const MERGE_OBJECTS_MAX = 1_024;
+const MERGE_BYTES_MAX = TOGETHER * MERGED_BYTES_MAX;
 
-/** Selects the objects to merge next. Returns none until a tier is full. */
-export function chooseMerge(log: readonly LogObject[]): LogObject[] {
+/** Selects the merges of one turn: the oldest objects of each tier that is full. */
+export function chooseMerges(log: readonly LogObject[]): LogObject[][] {
   const tiers = Map.groupBy(
-    log.filter(({ bytes }) => bytes < MERGED_BYTES_MAX),
+    log.filter(({ bytes, isFull }) => bytes < MERGED_BYTES_MAX && !isFull),
     ({ bytes }) => Math.max(0, Math.ceil(Math.log(bytes / SMALLEST_BYTES) / Math.log(TOGETHER))),
   );
-  for (const [, objects] of [...tiers].sort(([a], [b]) => a - b)) if (objects.length >= TOGETHER) return objects;
-  return [];
+  const full = [...tiers].filter(([, objects]) => objects.length >= TOGETHER).sort(([a], [b]) => a - b);
+  return full.map(([tier, objects]) => {
+    const largestBytes = SMALLEST_BYTES * TOGETHER ** tier;
+    return objects.slice(0, Math.min(MERGE_OBJECTS_MAX, MERGE_BYTES_MAX / largestBytes));
+  });
 }
 
 /**
@@ -40,9 +46,9 @@ export async function mergeLog(
   written: (object: WrittenObject) => void,
   signal: AbortSignal,
 ): Promise<void> {
-  const writer = new ObjectWriter(reader.storage, (rows) => keys.log(rows), written);
+  const writer = new ObjectWriter(reader.storage, (rows, isFull) => keys.log(rows, isFull), written);
   const runs = objects.map((object) => [object]);
-  for await (const documents of readUnion(reader, runs)) {
+  for await (const documents of readUnion(reader, runs, ALL_KEYS, PART_BYTES)) {
     for (const { rows } of documents) await writer.add(joinSeconds(rows), signal);
   }
   await writer.flush(signal);

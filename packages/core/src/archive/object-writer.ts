@@ -14,14 +14,14 @@ export interface WrittenObject {
 
 export class ObjectWriter {
   readonly #storage: ObjectStore;
-  readonly #name: (rows: readonly ArchiveRow[]) => string;
+  readonly #name: (rows: readonly ArchiveRow[], isFull: boolean) => string;
   readonly #written: (object: WrittenObject) => void;
   #rows: ArchiveRow[] = [];
   #bytes = 0;
 
   constructor(
     storage: ObjectStore,
-    name: (rows: readonly ArchiveRow[]) => string,
+    name: (rows: readonly ArchiveRow[], isFull: boolean) => string,
     written: (object: WrittenObject) => void = () => undefined,
   ) {
     this.#storage = storage;
@@ -29,7 +29,7 @@ export class ObjectWriter {
     this.#written = written;
   }
 
-  /** Takes all rows of one document, so that no document is split between objects. */
+  /** The rows of one call are never split between objects. */
   async add(rows: readonly ArchiveRow[], signal: AbortSignal): Promise<void> {
     for (const row of rows) {
       this.#rows.push(row);
@@ -42,7 +42,7 @@ export class ObjectWriter {
     const rows = this.#rows;
     if (rows.length === 0) return;
     const bytes = encodeObject(rows);
-    const key = this.#name(rows);
+    const key = this.#name(rows, this.#bytes >= BATCH_BYTES);
     await this.#storage.put(key, bytes, signal);
     this.#rows = [];
     this.#bytes = 0;

@@ -3,7 +3,8 @@
  * into status, log lines and problems. The peer never waits for an upload.
  */
 import { abortWith } from "@yarrow/client/wire";
-import type { Store } from "@yarrow/replica";
+import { REPLICA_DEFAULTS } from "@yarrow/replica";
+import type { ReplicaConfig, Store } from "@yarrow/replica";
 import { sleep } from "../base/time/background.ts";
 import type { Delays } from "../base/time/delays.ts";
 import { messageOf } from "../base/errors/error-message.ts";
@@ -35,6 +36,7 @@ export interface PeerArchiveParts {
   readonly delays: Delays;
   readonly scheduler: Scheduler;
   readonly options: ArchiveOptions;
+  readonly config: Partial<Pick<ReplicaConfig, "historyMs">>;
   readonly folder: string;
   readonly authorities: Authorities;
   /** The configured peers. With any, documents that only the archive holds are expected to arrive from them. */
@@ -165,10 +167,11 @@ export class PeerArchive {
   }
 
   #run(): void {
-    const { options, folder, authorities, delays } = this.#parts;
+    const { options, config, folder, authorities, delays } = this.#parts;
+    const { historyMs = REPLICA_DEFAULTS.historyMs } = config;
     const onReport = (report: ArchiveReport): void => this.#onReport(report);
     try {
-      const setup = { ...options, folder, logVersion: this.#logVersion, delays: delays.archive };
+      const setup = { ...options, folder, historyMs, logVersion: this.#logVersion, delays: delays.archive };
       this.#tenancy = joinArchiveThread(authorities, setup, onReport);
       if (/^file:/i.test(options.url)) void this.#tenancy.ended.then(reserveArchiveSyncs());
       void this.#tenancy.ended.then(({ failure }) => this.#ended(failure));

@@ -24,7 +24,9 @@ export async function applyRetention(
   signal: AbortSignal,
 ): Promise<number> {
   const { bases } = await sourcesAt(storage, { bases: contents.bases, log: [] }, nowMs - keepMs, signal);
-  const there = new Set([...contents.bases, ...contents.log].map(({ key }) => key));
+  // Pieces are removed only together with other objects, so a base stays until its pieces are old enough to go with it.
+  const oldBases = contents.bases.filter(({ writtenMs }) => writtenMs < nowMs - PIECE_KEPT_MS);
+  const there = new Set([...oldBases, ...contents.log].map(({ key }) => key));
   const old = [...new Set(bases.flatMap(({ base }) => [...base.log, ...base.bases]))].filter((key) => there.has(key));
   if (old.length === 0) return 0;
   const newestOf = new Map(contents.bases.map(({ key, newestMs }) => [key, newestMs]));
@@ -33,10 +35,12 @@ export async function applyRetention(
   await storage.put(keys.since(sinceMs), Buffer.from("\n"), signal);
   const before = contents.since.filter((since) => since.ms < sinceMs).map(({ key }) => key);
   await storage.remove(before, signal);
-  await storage.remove(old, signal);
   const removed = new Set(old);
   const left = { bases: contents.bases.filter(({ key }) => !removed.has(key)), log: [] };
-  return old.length + before.length + (await removePieces(storage, left, nowMs - PIECE_KEPT_MS, signal));
+  // The pieces go first, so that the next turn repeats an interrupted removal.
+  const pieces = await removePieces(storage, left, nowMs - PIECE_KEPT_MS, signal);
+  await storage.remove(old, signal);
+  return old.length + before.length + pieces;
 }
 
 async function removePieces(

@@ -39,7 +39,7 @@ serveTenants<ArchiveSetup | ProbeArchive, ArchiveCommand, ArchiveReport | ProbeR
 
 async function archive(tenant: Tenant<ArchiveSetup, ArchiveCommand, ArchiveReport>): Promise<void> {
   const { setup, signal, report } = tenant;
-  const { url, folder, keepMs, delays } = setup;
+  const { url, folder, keepMs, historyMs, delays } = setup;
   const startedMs = Date.now();
   let archiver: Archiver | undefined;
   const erasures: string[] = [];
@@ -51,7 +51,8 @@ async function archive(tenant: Tenant<ArchiveSetup, ArchiveCommand, ArchiveRepor
   });
   const logVersion = (): number => Atomics.load(setup.logVersion, 0);
   const caches = new SpaceCaches();
-  const parts = { folder, caches, storage: await openObjectStore(url), keepMs, report, logVersion, delays };
+  const storage = await openObjectStore(url);
+  const parts = { folder, caches, storage, keepMs, historyMs, report, logVersion, delays };
   archiver = Archiver.open(parts, true);
   while (archiver === undefined && !signal.aborted) {
     if (withSnapshot(folder, (store) => store.readPhase()) === "apart") {

@@ -9,6 +9,7 @@ import { listContents, sourcesAt } from "../../src/archive/contents.ts";
 import { KeyMaker } from "../../src/archive/keys.ts";
 import { openObjectStore } from "../../src/archive/object-store/open-object-store.ts";
 import { restoreArchive } from "../../src/archive/offline.ts";
+import { PART_BYTES } from "../../src/archive/union.ts";
 import { writeBase } from "../../src/archive/write-base.ts";
 import { Writer } from "../../src/documents/writer.ts";
 import { settle, startPeer, temporaryFolder } from "../peers.ts";
@@ -38,11 +39,12 @@ async function startApart(...names) {
   await synced(...sites);
   await cut(sites[1]);
   const keys = new KeyMaker("other", "01");
-  const addBase = async (endedSinceMs?) => {
+  const addBase = async (endedSinceMs = 0) => {
     await upload();
     const contents = await listContents(storage);
     const sources = await sourcesAt(storage, contents, Infinity);
-    await writeBase(new ArchiveReader(storage), keys, contents, sources, signal, endedSinceMs);
+    const deletions = { sinceMs: Infinity, lengthMs: 1 };
+    await writeBase(new ArchiveReader(storage), keys, contents, sources, signal, { endedSinceMs, deletions });
   };
   const restore = async () => {
     await upload();
@@ -80,6 +82,19 @@ it.each(["never", "before the edits", "after the edits"])(
     expect(await read()).toEqual(["base late", "ase", "base late"]);
   },
 );
+
+it("[ARC15] [ARC19] unseen edits keep their deleted content, also if their log is folded in steps", LONG, async () => {
+  const { here, there, addBase, restore } = await startApart("short", "long");
+  for (const name of ["short", "long"]) {
+    await here.delete(name);
+    await append(there, name, `REMOVED FROM ${name}`);
+    await edit(there, name, (body) => body.delete(0, body.length));
+  }
+  await append(there, "long", " ".repeat(PART_BYTES));
+  await addBase();
+  const data = await restore();
+  for (const name of ["short", "long"]) expect(filesWith(data, `REMOVED FROM ${name}`), name).not.toEqual([]);
+});
 
 it("[ARC15] [LIN4] a restore does not bring back edits to the former name of an erased document", LONG, async () => {
   const { here, there, restore } = await startApart("a", "witness");

@@ -74,6 +74,7 @@ it.each(seeds(3))("[ARC3] seed %i: the state at every second is preserved", LONG
         storage: flaky,
         keys,
         keepMs: 3 * DAY_MS,
+        historyMs: DAY_MS,
         written: () => undefined,
         now,
         hasChanged: () => true,
