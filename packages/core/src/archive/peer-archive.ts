@@ -2,7 +2,9 @@
  * The main-thread side of archiving: joins the archive thread, joins again if the archiver fails, and turns its reports
  * into status, log lines and problems. The peer never waits for an upload.
  */
-import type { Store } from "@yarrow/replica";
+import { abortWith } from "@yarrow/client/wire";
+import { REPLICA_DEFAULTS } from "@yarrow/replica";
+import type { ReplicaConfig, Store } from "@yarrow/replica";
 import { sleep } from "../base/time/background.ts";
 import type { Delays } from "../base/time/delays.ts";
 import { messageOf } from "../base/errors/error-message.ts";
@@ -34,6 +36,7 @@ export interface PeerArchiveParts {
   readonly delays: Delays;
   readonly scheduler: Scheduler;
   readonly options: ArchiveOptions;
+  readonly config: Partial<Pick<ReplicaConfig, "historyMs">>;
   readonly folder: string;
   readonly authorities: Authorities;
   /** The configured peers. With any, documents that only the archive holds are expected to arrive from them. */
@@ -112,7 +115,8 @@ export class PeerArchive {
    * if the object store is too slow or unreachable; the erasure then completes in the background.
    */
   async erase(name: string, signal: AbortSignal): Promise<number | undefined> {
-    const deadline = AbortSignal.any([signal, AbortSignal.timeout(ERASING_MS)]);
+    const deadline = new AbortController();
+    const release = abortWith(deadline, signal, AbortSignal.timeout(ERASING_MS));
     let told: ((name: string, objects: number) => void) | undefined;
     const erased = new Promise<number>((resolve) => {
       told = (erasedName, objects) => erasedName === name && resolve(objects);
@@ -120,11 +124,12 @@ export class PeerArchive {
     });
     this.#tenancy?.send({ kind: "erase", name });
     try {
-      return await unlessAborted(erased, deadline);
+      return await unlessAborted(erased, deadline.signal);
     } catch {
       signal.throwIfAborted();
       return undefined;
     } finally {
+      release();
       if (told !== undefined) this.#erasing.delete(told);
     }
   }
@@ -162,10 +167,11 @@ export class PeerArchive {
   }
 
   #run(): void {
-    const { options, folder, authorities, delays } = this.#parts;
+    const { options, config, folder, authorities, delays } = this.#parts;
+    const { historyMs = REPLICA_DEFAULTS.historyMs } = config;
     const onReport = (report: ArchiveReport): void => this.#onReport(report);
     try {
-      const setup = { ...options, folder, logVersion: this.#logVersion, delays: delays.archive };
+      const setup = { ...options, folder, historyMs, logVersion: this.#logVersion, delays: delays.archive };
       this.#tenancy = joinArchiveThread(authorities, setup, onReport);
       if (/^file:/i.test(options.url)) void this.#tenancy.ended.then(reserveArchiveSyncs());
       void this.#tenancy.ended.then(({ failure }) => this.#ended(failure));

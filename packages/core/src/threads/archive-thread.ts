@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { workerData } from "node:worker_threads";
+import { abortWith } from "@yarrow/client/wire";
 import type { ArchiveCommand, ArchiveReport, ArchiveSetup, ProbeReport } from "../archive/archive-messages.ts";
 import { Archiver } from "../archive/archiver.ts";
 import { openObjectStore } from "../archive/object-store/open-object-store.ts";
@@ -38,7 +39,7 @@ serveTenants<ArchiveSetup | ProbeArchive, ArchiveCommand, ArchiveReport | ProbeR
 
 async function archive(tenant: Tenant<ArchiveSetup, ArchiveCommand, ArchiveReport>): Promise<void> {
   const { setup, signal, report } = tenant;
-  const { url, folder, keepMs, delays } = setup;
+  const { url, folder, keepMs, historyMs, delays } = setup;
   const startedMs = Date.now();
   let archiver: Archiver | undefined;
   const erasures: string[] = [];
@@ -50,13 +51,16 @@ async function archive(tenant: Tenant<ArchiveSetup, ArchiveCommand, ArchiveRepor
   });
   const logVersion = (): number => Atomics.load(setup.logVersion, 0);
   const caches = new SpaceCaches();
-  const parts = { folder, caches, storage: await openObjectStore(url), keepMs, report, logVersion, delays };
+  const storage = await openObjectStore(url);
+  const parts = { folder, caches, storage, keepMs, historyMs, report, logVersion, delays };
   archiver = Archiver.open(parts, true);
   while (archiver === undefined && !signal.aborted) {
     if (withSnapshot(folder, (store) => store.readPhase()) === "apart") {
       report({ kind: "state", failure: APART, isComplete: false, waitingRows: 0, waitingSinceMs: startedMs });
     }
-    await sleep(LOOK_MS, undefined, { signal: AbortSignal.any([signal, hurried.signal]) }).catch(() => undefined);
+    const release = abortWith(hurried, signal);
+    await sleep(LOOK_MS, undefined, { signal: hurried.signal }).catch(() => undefined);
+    release();
     hurried = new AbortController();
     archiver = Archiver.open(parts);
   }

@@ -11,6 +11,7 @@
  * 3. A call waits for that lock and that slot only while the hooks answer, so a hook may itself delete a document.
  */
 import { once } from "node:events";
+import { abortWith } from "@yarrow/client/wire";
 import { isAlive } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
 import { NameLocks } from "../../base/concurrency/name-locks.ts";
@@ -119,7 +120,7 @@ export class DeletingCalls {
     const stores = readEntries(store, document).flatMap((entry) =>
       entry.kind === "stored" && entry.id !== undefined ? markOfFact(document.incarnation, `store ${entry.id}`) : [],
     );
-    const row = await calls.read(name, this.#untilClosed()).catch(unlessRefused);
+    const row = await this.#untilClosed((signal) => calls.read(name, signal)).catch(unlessRefused);
     const facts = await factsOf(this.#parts, name, row);
     const evidence: RowEvidence = (incarnation) => ({
       marks: [...stores, ...facts.map((fact) => markOfFact(incarnation, fact))],
@@ -146,10 +147,10 @@ export class DeletingCalls {
   }
 
   async #remove(document: NamedIncarnation, row: Row, givenUp: AbortSignal): Promise<void> {
-    const occasion = { editors: [], signal: this.#untilClosed(), isInCall: () => !givenUp.aborted };
+    const occasion = { editors: [], isInCall: () => !givenUp.aborted };
     this.#removing.set(document.name, givenUp);
     try {
-      await this.#parts.keeper.remove(document, row, occasion);
+      await this.#untilClosed((signal) => this.#parts.keeper.remove(document, row, { ...occasion, signal }));
     } finally {
       this.#removing.delete(document.name);
     }
@@ -181,7 +182,9 @@ export class DeletingCalls {
   }
 
   /** Each call has its own signal, because Node.js warns of many listeners on one. */
-  #untilClosed(): AbortSignal {
-    return AbortSignal.any([this.#parts.closing]);
+  #untilClosed<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    const closed = new AbortController();
+    const release = abortWith(closed, this.#parts.closing);
+    return work(closed.signal).finally(release);
   }
 }
