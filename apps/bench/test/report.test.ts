@@ -10,7 +10,7 @@ import { SECTIONS } from "../src/report/sections.ts";
 import { readResult, saveResult } from "../src/output/results.ts";
 import { makeScratch } from "../src/scratch.ts";
 
-const machine = { ...describeMachine(), cpu: "A processor", commit: "abc123", load: 7 };
+const machine = { ...describeMachine(), cpu: "A processor", release: "1.2.3", commit: "abc123", load: 7 };
 const head = ["measurement", "Yarrow", "One", "Two", "goal"];
 
 function resultOf(rows, more = {}) {
@@ -26,7 +26,9 @@ async function pageOf(results) {
 
 test("the page shows a result's table without targets, its command, the machine, the versions and the commit", async () => {
   const page = await pageOf({ crowd: resultOf([["a|b", 1.234, null, 2, 99]]) });
-  expect(page).toContain("| a\\|b | 1.2 | – | 2 | Command: `npm run bench -- compare --only crowd`");
+  expect(page).toContain(
+    "| a\\|b | 1.2 | – | 2 | Measured with release 1.2.3. Command: `npm run bench -- compare --only crowd`",
+  );
   for (const words of ["A processor", "commit abc123", "load average was 7", `node ${process.version}`, "yjs 13."])
     expect(page).toContain(words);
   expect(page).not.toMatch(/NaN|undefined|measured separately|smoke test/);
@@ -70,6 +72,22 @@ test("the page names the machine of a result that was measured on another one", 
   const crowd = resultOf([], { machine: { ...machine, cpu: "Another processor" } });
   const page = await pageOf({ ingest: resultOf([]), crowd });
   expect(page).toContain("measured separately, at commit abc123, on this machine: Another processor");
+});
+
+test("the README and each section name the release of their own result", async () => {
+  const run = await readRun();
+  const { result } = run["day-cluster"];
+  const dayCluster = new Figures({ ...result, machine: { ...result.machine, release: "4.5.6" } });
+  const files = await generate({ ...run, "day-cluster": dayCluster });
+  expect(files.get("README.md").replaceAll("\n", " ")).toContain("peers of release 4.5.6");
+  expect(files.get("docs/BENCHMARKS.md").match(/(?<=release 4\.5\.6\. Command: ).*/g)).toEqual([
+    expect.stringContaining("--only day-cluster"),
+  ]);
+});
+
+test("a new result names the release in package.json", async () => {
+  const { version } = JSON.parse(await readFile(`${REPOSITORY}package.json`, "utf8"));
+  expect(describeMachine().release).toBe(version);
 });
 
 test("a result that lacks a figure or an option of the page is refused", async () => {

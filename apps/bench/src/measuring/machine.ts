@@ -3,7 +3,9 @@ import { execFileSync } from "node:child_process";
 import { createRequire } from "node:module";
 import { readFileSync } from "node:fs";
 import { arch, cpus, loadavg, platform, release, totalmem } from "node:os";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { BUILD } from "../servers/processes.ts";
 
 export interface Machine {
   readonly measuredAt: string;
@@ -14,6 +16,8 @@ export interface Machine {
   readonly memoryGiB: number;
   readonly system: string;
   readonly node: string;
+  /** The version of the measured build. */
+  readonly release: string;
   readonly commit: string;
   readonly versions: Readonly<Record<string, string>>;
 }
@@ -33,6 +37,7 @@ export function describeMachine(): Machine {
     memoryGiB: Math.round(totalmem() / 2 ** 30),
     system: `${platform()} ${release()} ${arch()}`,
     node: process.version,
+    release: versionIn(BUILD),
     commit: describeCommit(),
     versions: Object.fromEntries(["yjs", "y-websocket", "ws"].map((name) => [name, versionOf(name)])),
   };
@@ -44,7 +49,7 @@ export function describeHardware({ cpu, cores, memoryGiB, system, node, versions
 }
 
 export function formatMachine(machine: Machine): string {
-  return `${describeHardware(machine)}\ncommit ${machine.commit}, ${machine.measuredAt}, load average ${machine.load}`;
+  return `${describeHardware(machine)}\nrelease ${machine.release}, commit ${machine.commit}, ${machine.measuredAt}, load average ${machine.load}`;
 }
 
 function describeCommit(): string {
@@ -63,8 +68,12 @@ function versionOf(name: string): string {
   try {
     const entry = createRequire(import.meta.url).resolve(name);
     const folder = entry.slice(0, entry.lastIndexOf(`node_modules/${name}/`) + `node_modules/${name}/`.length);
-    return (JSON.parse(readFileSync(`${folder}package.json`, "utf8")) as { version: string }).version;
+    return versionIn(folder);
   } catch {
     return "unknown";
   }
+}
+
+function versionIn(folder: string): string {
+  return (JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as { version: string }).version;
 }

@@ -56,7 +56,7 @@ function headline({ "day-cluster": day }: Run): string[] {
     ]),
   );
   return [
-    wrap(`This benchmark compares three linked peers with three Hocuspocus nodes. Each document has a tab on every server,
+    wrap(`This benchmark compares three linked peers of release ${day.result?.machine.release ?? "–"} with three Hocuspocus nodes. Each document has a tab on every server,
       and a tenth of the tabs type. The delay runs from a keystroke to a tab on another server, and only Yarrow flushes the
       edit to disk on the way. All servers and tabs share ${formatFigure(day.result?.machine.cores)} cores. Each figure is the median of
       ${day.option("runs")} runs, without the [warm-up](docs/BENCHMARKS.md#typing-on-three-servers). TLS, tokens, search,

@@ -73,7 +73,7 @@ function describe({ name, title, method, hasChart }: Section, figures: Figures, 
     ]),
     ...(hasChart ? [`![The same figures as bar charts](${IMAGES}/${name}.svg)`] : []),
     ...notes.map(wrap),
-    command,
+    `Measured with release ${result.machine.release}. ${command}`,
   ];
 }
 
