@@ -11,6 +11,8 @@ import { type CompareOptions, runComparison, selectRows } from "./workloads/comp
 import { ROWS } from "./workloads/compare/rows.ts";
 import { type ConflictsOptions, runConflicts } from "./workloads/conflicts.ts";
 import { type DepartureOptions, runDeparture } from "./workloads/departure.ts";
+import { SETUPS as DEVICE_SETUPS } from "./workloads/devices/deployment.ts";
+import { type DevicesOptions, LOADS, runDevices } from "./workloads/devices/devices.ts";
 import { failoverResult, runFailover } from "./faults/failover.ts";
 import { type FeaturesOptions, SETUPS, runFeatures } from "./workloads/features/features.ts";
 import { runLag } from "./workloads/lag.ts";
@@ -37,6 +39,8 @@ import { type GoalsOptions, runGoals } from "./report/run-goals.ts";
 import { type RunOptions, runAll } from "./report/run.ts";
 import { type Result, isGood, publish } from "./output/results.ts";
 import { runGrowth } from "./workloads/growth.ts";
+import { EVENTS } from "./workloads/second-year/events.ts";
+import { type SecondYearOptions, runSecondYear } from "./workloads/second-year/second-year.ts";
 import { runSite } from "./workloads/site.ts";
 import { type SizeOptions, runSize } from "./workloads/size/size.ts";
 import { slowDiskEnvironment } from "./servers/slow-disk.ts";
@@ -364,6 +368,19 @@ program
   });
 
 program
+  .command("second-year")
+  .description("compare the first day of a peer and a device with their second year (needs Linux and cc)")
+  .option("--nodes <list>", "major versions of Node.js; npm fetches those that are not running", counts, [22, 24])
+  .option("--only <list>", `use only these events: ${Object.keys(EVENTS).join(", ")}`, words)
+  .option("--days <n>", "simulated days between the two measured ones", positive, 400)
+  .option("--rounds <n>", "rounds of each kind of event in the year", positive, 3)
+  .option("--events <n>", "events in each round", positive, 30)
+  .option("--samples <n>", "timed events of each kind on each of the two days", positive, 7)
+  .action(async (chosen: Omit<SecondYearOptions, "progress">) => {
+    await conclude("second-year", (progress) => runSecondYear({ ...chosen, progress }));
+  });
+
+program
   .command("size")
   .description("measure repair, memory, start-up and initial sync with a million documents")
   .option("--documents <n>", "documents of the two replicas", count, 1_000_000)
@@ -537,6 +554,18 @@ program
   .option("--seconds <n>", "measured time of each setup", count, 30)
   .action(async (chosen: Omit<FeaturesOptions, "progress">) => {
     await conclude("features", (progress) => runFeatures({ ...chosen, progress }));
+  });
+
+program
+  .command("devices")
+  .description("follow collections and lists with thousands of devices, and stop their peer (Linux only)")
+  .option("--only <list>", `run only these loads, each in every setup: ${Object.keys(LOADS).join(", ")}`, words)
+  .option("--setups <list>", "the first runs all loads, and the others two", words, Object.keys(DEVICE_SETUPS))
+  .option("--scale <n>", "multiply the numbers of devices", positive, 1)
+  .option("--warm-up <n>", "seconds of load before each measurement", count, 2)
+  .option("--seconds <n>", "measured time of each steady load; an idle device polls every 10", positive, 10)
+  .action(async (chosen: Omit<DevicesOptions, "progress">) => {
+    await conclude("devices", (progress) => runDevices({ ...chosen, progress }));
   });
 
 program

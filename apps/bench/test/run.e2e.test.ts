@@ -2,7 +2,7 @@
 import { readdir, writeFile } from "node:fs/promises";
 import { expect, test } from "vitest";
 import { RESULTS } from "../src/report/report.ts";
-import { runAll, runPlan } from "../src/report/run.ts";
+import { assertPrerequisites, runAll, runPlan } from "../src/report/run.ts";
 import { readResult } from "../src/output/results.ts";
 import { makeScratch } from "../src/scratch.ts";
 
@@ -35,6 +35,15 @@ test("a resumed run measures only the results that are missing", async () => {
   expect(await runPlan(plan, options, program)).toEqual([]);
   const wordsOf = async (name) => (await readResult(scratch.inside(`${RESULTS}/${name}.json`))).words;
   expect([await wordsOf("misses"), await wordsOf("other")]).toEqual([["--size", "9"], ["again"]]);
+});
+
+test("a run asks only for the programs that its own measurements need", () => {
+  const plan = [
+    { ...step("one"), needs: ["sh"] },
+    { ...step("other"), needs: ["sh", "an-absent-program"] },
+  ];
+  expect(() => assertPrerequisites(plan)).toThrow("on the PATH: an-absent-program.");
+  expect(() => assertPrerequisites(plan.slice(0, 1))).not.toThrow();
 });
 
 test("an unknown result, and a smoke test that would be published, are refused", async () => {

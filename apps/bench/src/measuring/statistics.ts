@@ -6,6 +6,11 @@ export function quantile(sorted: ArrayLike<number>, share: number): number {
   return sorted[Math.min(sorted.length - 1, Math.floor(share * sorted.length))] ?? Number.NaN;
 }
 
+/** Like {@link quantile}, for values in any order. Undefined if there are none. */
+export function below(values: readonly number[], share: number): number | undefined {
+  return values.length === 0 ? undefined : quantile(Float64Array.from(values).sort(), share);
+}
+
 export function median(values: readonly number[]): number {
   const sorted = [...values].sort((a, b) => a - b);
   const middle = sorted.length >> 1;

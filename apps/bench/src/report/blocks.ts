@@ -3,7 +3,16 @@ import { hocuspocusCluster } from "../workloads/compare/clusters.ts";
 import { dayLabel } from "../workloads/compare/day-rows.ts";
 import type { Table } from "../output/results.ts";
 import { formatFigure, formatMarkdown } from "../output/table.ts";
-import { diskUse, featureCosts, idleFollowers, memoryUse, millionUsers, planningValues } from "./capacity.ts";
+import {
+  ageCosts,
+  deviceValues,
+  diskUse,
+  featureCosts,
+  idleFollowers,
+  memoryUse,
+  millionUsers,
+  planningValues,
+} from "./capacity.ts";
 import { IMAGES } from "./chart.ts";
 import type { Figures, Run } from "./figures.ts";
 import { wrap } from "./markdown.ts";
@@ -25,9 +34,11 @@ export const BLOCKS: readonly Block[] = [
   { path: "README.md", name: "performance", write: headline },
   { path: CAPACITY, name: "planning values", write: planningValues },
   { path: CAPACITY, name: "features", write: featureCosts },
+  { path: CAPACITY, name: "devices", write: deviceValues },
   { path: CAPACITY, name: "memory", write: memoryUse },
   { path: CAPACITY, name: "idle followers", write: idleFollowers },
   { path: CAPACITY, name: "disk", write: diskUse },
+  { path: CAPACITY, name: "age", write: ageCosts },
   { path: CAPACITY, name: "a million users", write: millionUsers },
   { path: "docs/guides/slow-networks.md", name: "data plan", write: dataPlan },
 ];

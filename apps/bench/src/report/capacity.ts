@@ -1,9 +1,12 @@
 /** Derives the figures of the capacity planning guide from the results. */
 import { KEY_INTERVAL_MS, TABS_PER_TYPIST } from "../workloads/compare/arrivals.ts";
 import { dayLabel } from "../workloads/compare/day-rows.ts";
+import { DEVICE_FIGURES, LOADS, type LoadName, deviceRow, scaled } from "../workloads/devices/devices.ts";
 import { FEATURE_FIGURES, SETUPS } from "../workloads/features/features.ts";
+import { EVENTS, type EventKind, isTimed } from "../workloads/second-year/events.ts";
+import { costColumn, heapColumn } from "../workloads/second-year/second-year.ts";
 import { SERVICE_FIGURES, serviceColumn } from "../workloads/spaces/service.ts";
-import { formatFigure, formatMarkdown } from "../output/table.ts";
+import { type Cell, formatFigure, formatMarkdown } from "../output/table.ts";
 import type { Figures, Run } from "./figures.ts";
 import { wrap } from "./markdown.ts";
 
@@ -42,6 +45,55 @@ export function featureCosts(run: Run): string[] {
   });
   const memory = `peak MB with ${features.option("typists")} typists`;
   return [formatMarkdown(["features", "updates per second", "open tabs", memory], rows)];
+}
+
+/** A steady load counts half, which leaves time for bursts. A failover is such a burst. A load with faults gives no value. */
+export function deviceValues({ devices }: Run): string[] {
+  const rowOf = (label: string, load: LoadName, share: number, figure: string, unit: string): Cell[] => {
+    const row = deviceRow(load);
+    const isCarried = devices.number(row, DEVICE_FIGURES.faults) === 0;
+    const planned = isCarried ? Math.floor(share * devices.number(row, DEVICE_FIGURES.devices)) : undefined;
+    return [label, planned, `${devices.text(row, figure)} ${unit}`];
+  };
+  const scale = devices.size("scale");
+  const writes = (load: "selections" | "list"): string =>
+    `${formatFigure(scaled(LOADS[load], scale).writesPerSecond)} writes/s`;
+  const records = formatFigure(scaled(LOADS["list-failover"], scale).records);
+  const rows = [
+    rowOf("Idle devices", "idle", 0.5, DEVICE_FIGURES.cores, "cores"),
+    rowOf(
+      `Devices with selections, ${writes("selections")}`,
+      "selections",
+      0.5,
+      DEVICE_FIGURES.median,
+      "ms per change",
+    ),
+    rowOf(`Devices sharing one list, ${writes("list")}`, "list", 0.5, DEVICE_FIGURES.median, "ms per change"),
+    rowOf("Editors with a list", "editors", 0.5, DEVICE_FIGURES.median, "ms per keystroke"),
+    rowOf(`Devices taken over, sharing ${records} records`, "list-failover", 1, DEVICE_FIGURES.back, "s"),
+    rowOf("Devices taken over, with selections", "selections-failover", 1, DEVICE_FIGURES.back, "s"),
+  ];
+  return [formatMarkdown(["load", "planning value", "measured"], rows)];
+}
+
+/** Each figure is that of the worst kind of event and release of Node.js. */
+export function ageCosts({ "second-year": year }: Run): string[] {
+  const nodes = (year.result?.options["nodes"] ?? []) as number[];
+  const measured = new Set(year.tables.flatMap(({ rows }) => rows.map(([label]) => label)));
+  const rows = (["peer", "device"] as const).map((owner) => {
+    const kinds = Object.values(EVENTS).filter(({ at, label }) => at === owner && measured.has(label));
+    const worst = (among: readonly EventKind[], figureOf: (row: string, node: number) => number): string =>
+      about(Math.max(...among.flatMap(({ label }) => nodes.map((node) => figureOf(label, node)))));
+    const growth = (unit: "ms" | "kB"): string =>
+      worst(
+        kinds.filter(isTimed),
+        (row, node) =>
+          year.number(row, costColumn(node, "later", unit)) / year.number(row, costColumn(node, "first", unit)),
+      );
+    const heapKB = worst(kinds, (row, node) => year.number(row, heapColumn(node, owner)) / 1_000);
+    return [owner, `${growth("ms")}×`, `${growth("kB")}×`, `${heapKB} KB`];
+  });
+  return [formatMarkdown(["worst event", "time", "bytes", "retained heap"], rows)];
 }
 
 export function memoryUse({ day, spaces, service, "service-limited": limited, growth, backend }: Run): string[] {

@@ -1,4 +1,4 @@
-/** The published results, with the commands that measure them. The sizes are chosen for about 120 minutes on two cores. */
+/** The published results, with the commands that measure them. The sizes are chosen for about 130 minutes on two cores. */
 
 export interface Measurement {
   /** Names the result's file. */
@@ -7,6 +7,8 @@ export interface Measurement {
   readonly command: string;
   /** Further arguments for a smoke test, which override the sizes. */
   readonly small: string;
+  /** The programs that must be on the PATH. */
+  readonly needs?: readonly string[];
   /** The workload is stopped after this time. */
   readonly minutesMax: number;
   /**
@@ -22,9 +24,16 @@ export const GOAL_PLAN = [
     name: "day-cluster",
     command: "compare --only day-cluster --tabs 300,900,3000 --warm-up 60,30,10 --runs 3 --seconds 5",
     small: "--tabs 30,60,90 --warm-up 1 --seconds 1",
+    needs: ["redis-server"],
     minutesMax: 18,
   },
-  { name: "backend", command: "backend --large 10000", small: "--records 100 --large 500", minutesMax: 8 },
+  {
+    name: "backend",
+    command: "backend --large 10000",
+    small: "--records 100 --large 500",
+    needs: ["couchdb"],
+    minutesMax: 8,
+  },
   { name: "start", command: "start --rounds 3", small: "--rounds 1", minutesMax: 3 },
   { name: "spaces", command: "spaces --seconds 4", small: "--spaces 8 --seconds 0.3", minutesMax: 4 },
   { name: "conflicts", command: "conflicts", small: "--conflicts 100", minutesMax: 6 },
@@ -35,14 +44,29 @@ const SMALL_SERVICE = "--spaces 2,4 --tabs 30 --seconds 1 --warm-up 1";
 /** In the order in which they run. */
 export const PLAN = [
   ...GOAL_PLAN,
-  { name: "records", command: "records", small: "--records 200", minutesMax: 4 },
-  { name: "traffic", command: "links --only traffic", small: "--small", minutesMax: 11, sharing: "background" },
-  { name: "lines", command: "links --only lines", small: "--small", minutesMax: 7, sharing: "tolerates" },
+  { name: "records", command: "records", small: "--records 200", needs: ["couchdb"], minutesMax: 4 },
+  {
+    name: "traffic",
+    command: "links --only traffic",
+    small: "--small",
+    needs: ["couchdb", "curl", "ip", "nsenter"],
+    minutesMax: 11,
+    sharing: "background",
+  },
+  {
+    name: "lines",
+    command: "links --only lines",
+    small: "--small",
+    needs: ["couchdb", "curl"],
+    minutesMax: 7,
+    sharing: "tolerates",
+  },
   { name: "office", command: "links --only office", small: "--small --sites 3", minutesMax: 5, sharing: "tolerates" },
   {
     name: "find",
     command: "find --written 2000 --pages 60",
     small: "--records 1000 --written 100 --pages 5",
+    needs: ["couchdb"],
     minutesMax: 14,
     sharing: "tolerates",
   },
@@ -53,6 +77,13 @@ export const PLAN = [
     minutesMax: 10,
   },
   { name: "features", command: "features", small: "--typists 15 --warm-up 1 --seconds 2", minutesMax: 25 },
+  {
+    name: "devices",
+    command: "devices",
+    small: "--scale 0.01 --warm-up 0 --seconds 1",
+    needs: ["openssl"],
+    minutesMax: 10,
+  },
   { name: "service", command: "service", small: SMALL_SERVICE, minutesMax: 9 },
   {
     name: "service-limited",
@@ -61,6 +92,13 @@ export const PLAN = [
     minutesMax: 14,
   },
   { name: "growth", command: "growth --documents 100,100000", small: "--small", minutesMax: 3 },
+  {
+    name: "second-year",
+    command: "second-year",
+    small: "--rounds 1 --events 4 --samples 2",
+    needs: ["cc"],
+    minutesMax: 8,
+  },
   { name: "site", command: "site", small: "--records 100,300", minutesMax: 35 },
   { name: "ingest", command: "compare --only ingest --seconds 5", small: "--seconds 2", minutesMax: 2 },
   { name: "crash", command: "compare --only crash-steady", small: "--small", minutesMax: 2 },
@@ -68,6 +106,7 @@ export const PLAN = [
     name: "slow-disk",
     command: "compare --only day-slow-disk --tabs 1500 --seconds 9",
     small: "--tabs 30 --seconds 1",
+    needs: ["cc"],
     minutesMax: 2,
   },
   { name: "whiteboard", command: "whiteboard", small: "--minutes 1", minutesMax: 3 },

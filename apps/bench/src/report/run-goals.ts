@@ -5,7 +5,7 @@ import { formatTable } from "../output/table.ts";
 import { goalsTable } from "./goals.ts";
 import { GOAL_PLAN } from "./plan.ts";
 import { readFigures } from "./report.ts";
-import { assertPrograms, runPlan, selectMeasurements } from "./run.ts";
+import { assertPrerequisites, runPlan, selectMeasurements } from "./run.ts";
 
 export interface GoalsOptions {
   readonly only?: readonly string[];
@@ -36,7 +36,8 @@ export async function runGoals(options: GoalsOptions): Promise<string[]> {
     command: `${one.command} ${sizes[one.name]}`,
     minutesMax: MINUTES_MAX,
   }));
-  if (plan.some(({ name }) => name === "day-cluster")) assertPrograms(["redis-server"]);
+  // Without CouchDB, the table only lacks some ratios.
+  assertPrerequisites(plan.filter(({ name }) => name === "day-cluster"));
   await installCompetitors((words) => process.stderr.write(`goals: ${words}\n`));
   await using scratch = await makeScratch("goals");
   const missing = await runPlan(plan, { minutes: MINUTES_MAX, out: scratch.path });

@@ -26,7 +26,6 @@ export interface RunOptions {
 }
 
 const MAIN = fileURLToPath(new URL("../main.js", import.meta.url));
-const PROGRAMS = ["couchdb", "redis-server", "curl", "ip", "nsenter", "cc"];
 /** See statfs(2). */
 const TMPFS_MAGIC = 0x01021994;
 
@@ -38,8 +37,7 @@ export async function runAll(options: RunOptions): Promise<string[]> {
     throw new Error("A smoke test or another build must not replace the published results. Add --out FOLDER.");
   if (out === undefined && statfsSync(tmpdir()).type === TMPFS_MAGIC)
     throw new Error(`${tmpdir()} is in memory, where a disk sync costs nothing. Set TMPDIR to a folder on a disk.`);
-  assertPrograms(PROGRAMS);
-  if (process.getuid?.() !== 0) throw new Error("Run this command as root, because it creates network namespaces.");
+  assertPrerequisites(plan);
   await installCompetitors(say);
   if (only === undefined && !resume) await rm(join(out ?? REPOSITORY, RESULTS), { recursive: true, force: true });
   return runPlan(plan, options);
@@ -53,9 +51,13 @@ export function selectMeasurements<One extends Measurement>(plan: readonly One[]
   return plan.filter(({ name }) => only?.includes(name) ?? true);
 }
 
-export function assertPrograms(names: readonly string[]): void {
-  const absent = names.filter((name) => spawnSync("sh", ["-c", `command -v ${name}`]).status !== 0);
+/** Throws unless these measurements can run here in full. A workload would otherwise leave out CouchDB. */
+export function assertPrerequisites(plan: readonly Measurement[]): void {
+  const programs = new Set(plan.flatMap(({ needs = [] }) => needs));
+  const absent = [...programs].filter((name) => spawnSync("sh", ["-c", `command -v ${name}`]).status !== 0);
   if (absent.length > 0) throw new Error(`Put these programs on the PATH: ${absent.join(", ")}.`);
+  if (programs.has("nsenter") && process.getuid?.() !== 0)
+    throw new Error("Run this command as root, because it creates network namespaces.");
 }
 
 /** Like {@link runAll}, for any plan and any program that takes `--json FILE`. */

@@ -5,7 +5,13 @@ import { TABS } from "../workloads/awkward/operations.ts";
 import { RETURN_SECONDS_MAX, RUNS_TABLE, SLOW_SYNC_MS } from "../workloads/compare/day-rows.ts";
 import { CRASH_RATE, WRITERS } from "../workloads/compare/rows.ts";
 import { STEP_TIMEOUT_MS } from "../workloads/compare/working-day.ts";
+import { SPACES } from "../workloads/devices/deployment.ts";
+import { LOADS, scaled } from "../workloads/devices/devices.ts";
+import { TEAM_TABS } from "../workloads/devices/editors.ts";
+import { DRAIN_MS } from "../workloads/devices/steady.ts";
+import { RETURN_MS_MAX } from "../workloads/devices/takeover.ts";
 import { PAGE_KB } from "../workloads/features/features.ts";
+import { ARCHIVE_KEEP_DAYS } from "../workloads/second-year/shop.ts";
 import { formatCell } from "../output/table.ts";
 import { BOARD } from "../workloads/whiteboard.ts";
 import type { Figures } from "./figures.ts";
@@ -77,6 +83,12 @@ export const SECTIONS: readonly Section[] = [
       With tokens, peers also record authors. Each peer gets one query per second. The *queries by prefix* alternate between a
       find among ten unchanged records and a search in five pages. \`store\` sends Yjs bytes and Markdown to a table in memory.
       One peer writes the archive, to a folder. CPU time and memory include the query processes.`,
+  },
+  {
+    name: "devices",
+    title: "Devices and lists",
+    question: "How many devices does one peer carry, and take over from another?",
+    method: describeDevices,
   },
   {
     name: "slow-disk",
@@ -273,6 +285,29 @@ export const SECTIONS: readonly Section[] = [
       of dates. The backup, \`yarrow verify\` and the initial sync of an empty peer include the start of their processes.`,
   },
   {
+    name: "second-year",
+    title: "The second year",
+    question: "Which costs grow with the age of a peer or a device?",
+    method: (
+      year,
+    ) => `A daemon has tokens, authors, queries with an index, a rule, \`load\` and \`store\`, a webhook, backups, a linked
+      second peer, and an archive in a folder that keeps ${ARCHIVE_KEEP_DAYS} days. A device runs Yarrow's client with the SQLite store in
+      its own process. Both run on Node.js ${year.option("versions")}. Each event at the peer has a new user and a new connection.
+
+      Between the two measured days, ${year.option("days")} days pass on the clocks of these processes. Each kind of event has
+      ${year.option("rounds")} × ${year.option("events")} events in that time, in separate rounds. So this is an old installation, and not a large one. Each measured day
+      begins with a restart, and has ${year.option("samples")} events of each kind, one at a time. The peer's bytes are those that it reads and
+      writes in files and sockets until it has answered. The device's bytes are those that it moves to and from its store.
+
+      The retained heap is what a round adds after a garbage collection, and the table has the median round. It covers the main thread and the
+      threads of the archive and the query index, without compiled code. The last row shows how much
+      a figure varies without any event. The figures include bounded caches that are still filling: with \`store\` and a webhook, the peer remembers the rows of
+      its latest documents and their deliveries, and a device remembers the records that have left its selections.
+
+      Some costs grow for a reason. A page keeps the client id of every session that has edited it. A deleted name keeps its markers, because another
+      peer can be offline for any time. Its author entries, its files and the revision of its row stay until it is erased. A device keeps its copy of each document that it has opened.`,
+  },
+  {
     name: "spaces",
     title: "Many spaces",
     question: "What does an idle space cost?",
@@ -331,6 +366,28 @@ export const SECTIONS: readonly Section[] = [
 
 export function linkTo({ title }: Section): string {
   return `[${title}](#${title.toLowerCase().replaceAll(" ", "-")})`;
+}
+
+function describeDevices(devices: Figures): string {
+  const scale = devices.size("scale");
+  const { selections, list } = LOADS;
+  return `Each device follows one [collection](guides/collections.md), with a token of its own. An *idle* device has its own prefix. With
+    *a selection each*, the devices select ${selections.records} records each from one prefix by an indexed field, and a backend changes
+    ${formatCell(scaled(selections, scale).writesPerSecond)} records per second. With *one list*, all follow the same ${list.records} records, of which
+    ${list.writesPerSecond} change per second. The delay runs from the start of a write to each device that it concerns. These devices are simulated: they
+    send the client's requests with its pauses and timeouts, but decode nothing.
+
+    The *editors* use Yarrow's client. Two tabs share a page, one tab in ten types five keys per second, and each also lists the pages of its
+    team of ${TEAM_TABS} tabs. Their delay is that of a keystroke. Each steady load starts a new peer, and is measured for
+    ${devices.option("seconds")} s after a warm-up of ${devices.option("warmUp")} s.
+
+    In a *failover*, one of two peers is stopped, and its devices move to the other. They follow one list of
+    ${formatCell(scaled(LOADS["list-failover"], scale).records)} records, or a selection each. A device is back when it has a change that was made after the stop. Meanwhile,
+    a user of the remaining peer saves records. *Faults* are failed writes, changes that were missing ${DRAIN_MS / 1_000} s after the last write, and
+    devices that were not back after ${RETURN_MS_MAX / 1_000} s.
+
+    Two loads are repeated in other setups. With *TLS*, the peers terminate it themselves. With *${SPACES} spaces*, each space has its own list and an equal
+    share of the devices and writes. An *embedded* peer asks an \`authorize\` function instead of verifying tokens.`;
 }
 
 /** The larger size of an awkward document. */

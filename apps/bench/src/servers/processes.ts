@@ -61,6 +61,8 @@ export interface PeerOptions {
   readonly words?: readonly string[];
   /** A command prefix to put before `node`, such as a tracer and its options. */
   readonly before?: readonly string[];
+  /** The path of another Node.js than this one. */
+  readonly node?: string;
   readonly nodeOptions?: string;
   /** Flags that Node does not accept in `NODE_OPTIONS`. */
   readonly v8Flags?: readonly string[];
@@ -235,7 +237,7 @@ export class PeerProcess implements AsyncDisposable {
     if (this.isRunning) throw new Error("The peer is running already.");
     const [command, ...words] = [
       ...(this.options.before ?? []),
-      process.execPath,
+      this.options.node ?? process.execPath,
       ...(this.options.v8Flags ?? []),
       program?.path ?? YARROW,
       ...serveWords(this.options),

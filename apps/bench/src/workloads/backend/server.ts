@@ -34,7 +34,7 @@ export const BATCH = 1_000;
 export const WAIT_MS = 900_000;
 
 /** It drops idle connections before a server does. */
-const agent = new Agent({ keepAlive: true, maxSockets: CONNECTIONS, timeout: 2_000 });
+const keptConnections = new Agent({ keepAlive: true, maxSockets: CONNECTIONS, timeout: 2_000 });
 
 export function askAt(port: number, authorization?: string): Ask {
   const send = sendTo(port, authorization);
@@ -47,7 +47,7 @@ export function askAt(port: number, authorization?: string): Ask {
   };
 }
 
-export function sendTo(port: number, authorization?: string): Send {
+export function sendTo(port: number, authorization?: string, agent = keptConnections): Send {
   return async (method, path, body, type = "application/json") => {
     const headers = { "content-type": type, ...(authorization && { authorization }) };
     const response = await new Promise<IncomingMessage>((resolve, reject) => {

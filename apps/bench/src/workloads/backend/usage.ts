@@ -43,7 +43,7 @@ export function usedMs(pids: readonly number[]): number {
   return withDescendants(pids).reduce((sum, { ticks }) => sum + ticks * TICK_MS, 0);
 }
 
-function withDescendants(pids: readonly number[]): ReturnType<typeof readProcess> {
+export function withDescendants(pids: readonly number[]): ReturnType<typeof readProcess> {
   const all = readdirSync("/proc").map(Number).filter(Number.isInteger).flatMap(readProcess);
   const found = all.filter(({ pid }) => pids.includes(pid));
   for (const { pid } of found) found.push(...all.filter(({ parent }) => parent === pid));

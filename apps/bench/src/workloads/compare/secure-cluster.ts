@@ -3,6 +3,7 @@ import { execFileSync } from "node:child_process";
 import { createPrivateKey, sign } from "node:crypto";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { writeCertificate } from "../../servers/certificate.ts";
 import { type Contender, linkedServerOf } from "../../servers/contenders.ts";
 import { PeerProcess, YARROW, freePort } from "../../servers/processes.ts";
 
@@ -17,12 +18,10 @@ export const secureCluster: Contender = {
       execFileSync(command, words, { cwd: folder, encoding: "utf8", stdio: "pipe" }).trim();
     const publicKeyOf = (...words: string[]): string =>
       (JSON.parse(run(process.execPath, YARROW, ...words, "--json")) as { publicKey: string }).publicKey;
-    const request = "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 1 -subj /CN=localhost";
-    run("openssl", ...request.split(" "), "-keyout", "tls.key", "-out", "tls.crt");
+    const { cert, key } = writeCertificate(folder);
     const trusted = PEERS.map((name) => `writer ${publicKeyOf("key", "--data", name)}\n`);
     await writeFile(join(folder, "trusted"), trusted.join(""));
-    const files = { "--tls-cert": "tls.crt", "--tls-key": "tls.key", "--trust": "trusted" };
-    const words = Object.entries(files).flatMap(([flag, file]) => [flag, join(folder, file)]);
+    const words = ["--tls-cert", cert, "--tls-key", key, "--trust", join(folder, "trusted")];
     words.push("--auth", publicKeyOf("auth", "new"));
     const peers: PeerProcess[] = [];
     for (const name of PEERS) {

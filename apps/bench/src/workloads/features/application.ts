@@ -1,4 +1,4 @@
-/** The application behind `--load-url` and `--store-url`, with its table in memory. */
+/** The application behind `--load-url`, `--store-url` and `--webhook`, with its table in memory. */
 import { once } from "node:events";
 import { createServer } from "node:http";
 import type { ServerResponse } from "node:http";
@@ -10,7 +10,7 @@ export interface Application extends Disposable {
 }
 
 interface HookCall {
-  readonly type: "document.load" | "document.store";
+  readonly type: "document.load" | "document.store" | "document.delete" | "document.updated" | "document.deleted";
   readonly data: { readonly name: string; readonly revision?: string; readonly update?: string };
 }
 
@@ -27,6 +27,9 @@ export async function startApplication(
       const content = contents.get(data.name);
       const headers = { "content-type": "application/octet-stream", "yarrow-revision": revision };
       response.writeHead(content === undefined ? 204 : 200, headers).end(content);
+    } else if (type !== "document.store") {
+      if (type === "document.delete") contents.delete(data.name);
+      response.writeHead(204).end();
     } else if (data.revision === String(revision)) {
       const update = Buffer.from(data.update!, "base64");
       contents.set(data.name, update);

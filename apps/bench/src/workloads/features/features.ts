@@ -1,7 +1,7 @@
 /** What tokens, queries, `store` and an archive add to the cost of typing, each alone and all together. */
 import type { Progress } from "../../output/progress.ts";
 import type { Result, Table } from "../../output/results.ts";
-import { quantile } from "../../measuring/statistics.ts";
+import { below } from "../../measuring/statistics.ts";
 import type { Cell } from "../../output/table.ts";
 import { writeScript } from "./author.ts";
 import { type Day, RHYTHM, type Setup, measureDay } from "./day.ts";
@@ -86,8 +86,4 @@ function figuresOf({ keys, processorMs, peakMB, toReaderMs, toRowMs, queries }: 
     below(searchesMs, 0.5),
     below(toRowMs, 0.95),
   ];
-}
-
-function below(values: readonly number[], share: number): Cell {
-  return values.length === 0 ? undefined : quantile(Float64Array.from(values).sort(), share);
 }

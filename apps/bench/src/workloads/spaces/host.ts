@@ -1,6 +1,5 @@
 /** Starts daemons that host spaces, and reads what they use. */
-import { readdirSync } from "node:fs";
-import { writeFile } from "node:fs/promises";
+import { readdirSync, writeFileSync } from "node:fs";
 import type { PeerSet } from "../../servers/peer-set.ts";
 import type { PeerOptions, PeerProcess, Status } from "../../servers/processes.ts";
 import { waitUntil } from "../../waiting.ts";
@@ -17,6 +16,12 @@ export function spaceNames(count: number): string[] {
   return Array.from({ length: count }, (_, index) => `shop-${index}`);
 }
 
+/** Writes a configuration file that lists the spaces, and returns its path. */
+export function writeSpacesConfig(path: string, spaces: readonly string[]): string {
+  writeFileSync(path, `spaces:\n${spaces.map((name) => `  ${name}:\n`).join("")}`);
+  return path;
+}
+
 /** Resolves when every space is ready. */
 export async function startHost(
   set: PeerSet,
@@ -24,8 +29,7 @@ export async function startHost(
   spaces: readonly string[],
   options: Partial<PeerOptions> = {},
 ): Promise<PeerProcess> {
-  const config = set.scratch.inside(`${folder}.yaml`);
-  await writeFile(config, `spaces:\n${spaces.map((name) => `  ${name}:\n`).join("")}`);
+  const config = writeSpacesConfig(set.scratch.inside(`${folder}.yaml`), spaces);
   const host = await set.add(folder, { ...options, words: ["--config", config, ...(options.words ?? [])] });
   await untilEverySpace(host, "ready", ({ state }) => state === "ready");
   return host;
