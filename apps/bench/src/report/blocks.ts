@@ -3,7 +3,16 @@ import { hocuspocusCluster } from "../workloads/compare/clusters.ts";
 import { dayLabel } from "../workloads/compare/day-rows.ts";
 import type { Table } from "../output/results.ts";
 import { formatFigure, formatMarkdown } from "../output/table.ts";
-import { diskUse, featureCosts, idleFollowers, memoryUse, millionUsers, planningValues } from "./capacity.ts";
+import {
+  ageCosts,
+  deviceValues,
+  diskUse,
+  featureCosts,
+  idleFollowers,
+  memoryUse,
+  millionUsers,
+  planningValues,
+} from "./capacity.ts";
 import { IMAGES } from "./chart.ts";
 import type { Figures, Run } from "./figures.ts";
 import { wrap } from "./markdown.ts";
@@ -25,9 +34,11 @@ export const BLOCKS: readonly Block[] = [
   { path: "README.md", name: "performance", write: headline },
   { path: CAPACITY, name: "planning values", write: planningValues },
   { path: CAPACITY, name: "features", write: featureCosts },
+  { path: CAPACITY, name: "devices", write: deviceValues },
   { path: CAPACITY, name: "memory", write: memoryUse },
   { path: CAPACITY, name: "idle followers", write: idleFollowers },
   { path: CAPACITY, name: "disk", write: diskUse },
+  { path: CAPACITY, name: "age", write: ageCosts },
   { path: CAPACITY, name: "a million users", write: millionUsers },
   { path: "docs/guides/slow-networks.md", name: "data plan", write: dataPlan },
 ];
@@ -56,7 +67,7 @@ function headline({ "day-cluster": day }: Run): string[] {
     ]),
   );
   return [
-    wrap(`This benchmark compares three linked peers with three Hocuspocus nodes. Each document has a tab on every server,
+    wrap(`This benchmark compares three linked peers of release ${day.result?.machine.release ?? "–"} with three Hocuspocus nodes. Each document has a tab on every server,
       and a tenth of the tabs type. The delay runs from a keystroke to a tab on another server, and only Yarrow flushes the
       edit to disk on the way. All servers and tabs share ${formatFigure(day.result?.machine.cores)} cores. Each figure is the median of
       ${day.option("runs")} runs, without the [warm-up](docs/BENCHMARKS.md#typing-on-three-servers). TLS, tokens, search,

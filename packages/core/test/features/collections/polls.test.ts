@@ -1,6 +1,5 @@
 /** What one change costs among many waiting polls, and how polls wait for their turn. */
-import { NameFilter } from "@yarrow/client/wire";
-import { encodeNameFilter } from "@yarrow/client/src/wire/name-filter.ts";
+import { NameFilter, encodeNameFilter } from "@yarrow/client/wire";
 import { describe, expect, it, vi } from "vitest";
 import { readCacheUsage } from "../../../src/base/caches/cache-accounts.ts";
 import { ChangeFeed } from "../../../src/documents/feed/change-feed.ts";
