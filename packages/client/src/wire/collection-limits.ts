@@ -12,6 +12,14 @@ export const LARGE_COLLECTION_MS = 86_400_000;
 export const SELECTION_UNUSED_MS = 30 * 86_400_000;
 /** Time between the notes in the offline store that a selection is in use. */
 export const SELECTION_USE_MS = 3_600_000;
+/** The least time between two searches for unused selections and their rows. */
+export const EXPIRY_INTERVAL_MS = 86_400_000;
+/** The selections of one prefix against which a write tests a row. With more, the row stays until the next such search. */
+export const WRITE_SELECTIONS_MAX = 32;
+/** The prefixes whose selected rows are each protected from a tab of 0.12.0 or earlier. All others share one guard. */
+export const SELECTION_GUARDS_MAX = 16;
+/** Keys in one read of the search for the stored prefixes of a name. Higher: fewer reads, but larger ones. */
+export const PREFIX_PAGE_KEYS = 16;
 /** The encoded size of the records that stay after they have left a selection, so that a lagging peer does not bring them back. */
 export const DEPARTED_BYTES_MAX = 1024 * 1024;
 /** Prefixes of which a client remembers the cluster, and how far it has heard of ended records. */

@@ -152,9 +152,10 @@ describe("stores of earlier releases", () => {
   /** Takes what the store has of the selections, and returns it without the fields that 0.7.0 lacks. */
   const takeSelections = (offline) =>
     inStore(offline, async ({ rows }) => {
-      const [list, keys] = [await rows.get(1), await rows.getAllKeys([[1], [2]])];
-      const taken = await Promise.all(keys.map((key) => rows.get(key)));
-      for (const key of [1, ...keys]) rows.delete(key);
+      const [[key], keys] = [await rows.getAllKeys([[3], [4]]), await rows.getAllKeys([[1], [2]])];
+      const list = new Map([[key[2], { ...(await rows.get(key)), epoch: undefined }]]);
+      const taken = await Promise.all(keys.map((one) => rows.get(one)));
+      for (const one of [1, key, ...keys]) rows.delete(one);
       return { list, rows: taken.map((row) => ({ ...row, checksum: undefined })) };
     });
 
@@ -175,11 +176,9 @@ describe("stores of earlier releases", () => {
       });
       for (const where of [OPEN, TITLED]) expect(await read(where)).toEqual({ loaded: true, records });
       const left = await inStore(offline, ({ rows }) => rows.getAll());
-      expect(left.flatMap(({ name, isAhead }) => (name ? `${name} ${isAhead}` : "list"))).toEqual([
-        "list",
-        "pumps/1 true",
-        "pumps/2 true",
-      ]);
+      const labelOf = ({ name, isAhead, where }) => (name ? `${name} ${isAhead}` : where ? "selection" : []);
+      expect(left.flatMap(labelOf)).toEqual(["pumps/1 true", "pumps/2 true", "selection", "selection"]);
+      expect(await inStore(offline, ({ rows }) => rows.get(0))).toBeUndefined();
     }
   });
 

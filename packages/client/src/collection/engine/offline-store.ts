@@ -105,7 +105,7 @@ export class OfflineStore implements Offline {
       const stored = await this.edits.read();
       const names = [...new Set(stored.edits.map(({ name }) => name))];
       const found = names.length ? await this.rows.lookUp(names) : undefined;
-      if (stored.edits.some(({ prefix }) => prefix === undefined)) this.prefixes = (await this.rows.lists()).prefixes;
+      if (stored.edits.some(({ prefix }) => prefix === undefined)) this.prefixes = await this.rows.wholePrefixes();
       if (this.state === "closed") return;
       edits.restore(stored);
       if (found) this.rows.restore(found);

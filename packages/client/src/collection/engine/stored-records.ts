@@ -34,9 +34,8 @@ export class StoredRecords implements CopySource {
   async names(): Promise<string[]> {
     const { offline, rows } = this.#engine;
     if (!offline) return [];
-    const { selections, prefixes } = await offline.rows.lists();
-    for (const prefix of prefixes) this.#prefixes.add(prefix);
-    for (const { prefix } of selections.values()) this.#prefixes.add(prefix);
+    const stored = await Promise.all([offline.rows.wholePrefixes(), offline.rows.selectedPrefixes()]);
+    for (const prefix of stored.flat()) this.#prefixes.add(prefix);
     const names = [...rows.remembered("")];
     for await (const page of readNames(offline.database))
       names.push(...page.filter((name) => this.#isUnattended(name)));

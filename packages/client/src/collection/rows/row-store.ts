@@ -14,11 +14,15 @@ import { overlap } from "../../storage/forgotten.ts";
 import { RECORDS_MAX, SELECTION_USE_MS } from "../../wire/collection-limits.ts";
 import type { Environment } from "../environment.ts";
 import type { RecordDatabase } from "../store/database.ts";
+import { isExpiryDue, stepExpiry } from "../store/expiry.ts";
 import { forgetRows } from "../store/forget-rows.ts";
-import { isEarlier, nameOf, readCopies, readLists, readPages } from "../store/stored-rows.ts";
-import type { FoundRows, Span, StoredLists } from "../store/stored-rows.ts";
+import type { Placement, RowContext } from "../store/placement.ts";
+import { findWholePrefixes } from "../store/prefixes.ts";
+import { isEarlier, nameOf, readCopies, readPages } from "../store/stored-rows.ts";
+import type { FoundRows, Span } from "../store/stored-rows.ts";
+import { findComplete, readSelectedPrefixes } from "../store/stored-selections.ts";
 import { writeRows } from "../store/write-rows.ts";
-import type { Mark, Placement, RowBatch, RowChange } from "../store/write-rows.ts";
+import type { Mark, RowBatch, RowChange } from "../store/write-rows.ts";
 import type { Rows } from "./rows.ts";
 import type { Scope } from "./scope.ts";
 import type { StoredIndex } from "./stored-index.ts";
@@ -52,9 +56,15 @@ export class RowStore {
   #isPaused = false;
   /** Whether another tab has stored rows, which may be newer than those in memory. */
   #isShared = false;
+  /** When the last expiry that it knows to have ended has started, in ms since 1970. */
+  #expiredAt = -Infinity;
+  #isExpiring = false;
 
   /** Resolves when the changes so far have been written, or have failed. */
-  readonly flush: () => Promise<void> = serially(() => this.#write());
+  readonly flush: () => Promise<void> = serially(async () => {
+    await this.#write();
+    if (this.#isExpiring) await this.#stepExpiry();
+  });
 
   constructor(environment: Environment, database: RecordDatabase, rows: Rows, owner: RowStoreOwner) {
     this.#environment = environment;
@@ -74,7 +84,7 @@ export class RowStore {
   async load(scopes: readonly Scope[]): Promise<void> {
     const { prefix } = scopes[0]!;
     const isOutdated = this.#watch(prefix);
-    const before = await this.lists();
+    const before = await this.#findComplete(scopes);
     const damaged = new Set<string>();
     const pages = this.#isInMemory(prefix) ? [] : readPages(this.#database, prefix);
     for await (const page of pages) {
@@ -86,18 +96,24 @@ export class RowStore {
       this.#owner.publish();
     }
     // Another tab may have completed or removed a list between two pages.
-    const after = await this.lists();
+    const after = await this.#findComplete(scopes);
     if (isOutdated()) return this.load(scopes);
     for (const scope of scopes) {
       for (const name of damaged) scope.wanted.add(name);
       if (scope.isLoaded) this.#completed.add(scope);
-      else scope.isLoaded = !damaged.size && isComplete(scope, before) && isComplete(scope, after);
+      else scope.isLoaded = !damaged.size && before.includes(scope) && after.includes(scope);
       scope.storage = "read";
     }
   }
 
-  lists(): Promise<StoredLists> {
-    return this.#database.read((stores) => readLists(stores, [...this.#damaged.values()]));
+  /** Those of all stored whole collections, sorted. */
+  wholePrefixes(): Promise<string[]> {
+    return this.#database.read(({ complete }) => complete.getAllKeys<string>());
+  }
+
+  /** Those of all stored selections. One can come many times. */
+  selectedPrefixes(): Promise<string[]> {
+    return this.#database.read(({ rows }) => readSelectedPrefixes(rows));
   }
 
   /** Rejects if the store fails. */
@@ -168,6 +184,19 @@ export class RowStore {
     return this.#environment.forgotten.watch((other) => overlap(prefix, other));
   }
 
+  /** Those of the scopes, which share a prefix, of which the store has all rows. */
+  #findComplete(scopes: readonly Scope[]): Promise<Scope[]> {
+    const selections = scopes.flatMap(({ selection }) => selection ?? []);
+    const unselected = scopes.flatMap(({ prefix, selection }) => (selection ? [] : prefix));
+    return this.#database.read(async ({ rows, complete }) => {
+      const [ids, prefixes] = await Promise.all([
+        findComplete(rows, selections, [...this.#damaged.values()]),
+        findWholePrefixes(complete, unselected),
+      ]);
+      return scopes.filter(({ selection }) => (selection ? ids.includes(selection.id) : prefixes.length > 0));
+    });
+  }
+
   /** Whether an open whole collection already has all that the store could give. */
   #isInMemory(prefix: string): boolean {
     if (this.#isShared || this.#damaged.size) return false;
@@ -201,6 +230,8 @@ export class RowStore {
       if (!placements || isOutdated()) return;
       for (const scope of marked) this.#usedAt.set(scope, now);
       this.#noteResult(batch, placements);
+      // Only a complete list shows that the device has a peer, from which it can download the rows again.
+      if (completed.length && isExpiryDue(this.#expiredAt, now)) this.#isExpiring = true;
     });
     writing.clear();
     if (isWritten && !isOutdated()) return this.#rows.review([]);
@@ -208,6 +239,24 @@ export class RowStore {
     for (const [at, scope] of completed.entries()) if (!haveLostRows[at]!()) this.#completed.add(scope);
     if (isWritten) return this.#write();
     this.#isPaused = true;
+  }
+
+  /** Writes go between the steps. A failure loses nothing, and the next complete list goes on from there. */
+  async #stepExpiry(): Promise<void> {
+    this.#isExpiring = false;
+    if (this.#isPaused || !this.#owner.mayWrite()) return;
+    const context = this.#contextAt(this.#environment.now());
+    const step = await this.#database.connection
+      .transact(["rows", "complete"], "relaxed", (stores) => stepExpiry(stores, context))
+      .catch(() => undefined);
+    if (!step) return;
+    this.#notePlacements(step.placements, new Map());
+    if (step.isDone) {
+      this.#expiredAt = step.startedAt;
+      return;
+    }
+    this.#isExpiring = true;
+    void this.flush();
   }
 
   #scopesToMark(now: number): Scope[] {
@@ -224,12 +273,17 @@ export class RowStore {
     return {
       changes: new Map([...this.#index.due].map((name) => [name, this.#changeOf(name)])),
       marks,
-      // A complete list has a peer. Tidying reads the rows of other prefixes too, and may be what has failed.
-      tidies: marks.some((mark) => mark.isComplete) && !this.#database.hasFailed("writing rows"),
+      spansOf: (names) => this.#spansOf(names),
+      ...this.#contextAt(now),
+    };
+  }
+
+  #contextAt(now: number): RowContext {
+    return {
       damaged: [...this.#damaged.values()],
       now,
       isVerified: this.#database.verifiesValues,
-      spansOf: (names) => this.#spansOf(names),
+      newEpoch: () => this.#environment.newId(),
       isEdited: (name) => this.#owner.isEdited(name),
     };
   }
@@ -277,6 +331,12 @@ export class RowStore {
   }
 
   #noteResult({ changes }: RowBatch, placements: ReadonlyMap<string, Placement>): void {
+    this.#notePlacements(placements, changes);
+    for (const [id, key] of this.#damaged) if (isEarlier(key) || changes.has(nameOf(key))) this.#damaged.delete(id);
+    this.#owner.written([...changes.keys()].filter((name) => placements.get(name) !== "nowhere"));
+  }
+
+  #notePlacements(placements: ReadonlyMap<string, Placement>, changes: RowBatch["changes"]): void {
     const { known, elsewhere } = this.#index;
     for (const [name, placement] of placements) {
       const row = changes.has(name) ? changes.get(name)!.own : known.get(name)?.row;
@@ -284,8 +344,6 @@ export class RowStore {
       else known.delete(name);
       if (placement === "nowhere") elsewhere.delete(name);
     }
-    for (const [id, key] of this.#damaged) if (isEarlier(key) || changes.has(nameOf(key))) this.#damaged.delete(id);
-    this.#owner.written([...changes.keys()].filter((name) => placements.get(name) !== "nowhere"));
   }
 
   /** While the store fails, departed rows wait for it only up to a limit. Peers have them. */
@@ -293,8 +351,4 @@ export class RowStore {
     const { due } = this.#index;
     if (due.size > RECORDS_MAX) for (const name of this.#rows.remembered("")) due.delete(name);
   }
-}
-
-function isComplete({ prefix, selection }: Scope, { selections, prefixes }: StoredLists): boolean {
-  return selection ? !!selections.get(selection.id)?.isComplete : prefixes.some((other) => prefix.startsWith(other));
 }

@@ -1,7 +1,7 @@
 /** What a client knows of its offline store without reading it. */
 import { RECORDS_MAX } from "../../wire/collection-limits.ts";
 import type { Row } from "../model/row.ts";
-import type { Placement } from "../store/write-rows.ts";
+import type { Placement } from "../store/placement.ts";
 
 export interface KnownRow {
   readonly row: Row | undefined;

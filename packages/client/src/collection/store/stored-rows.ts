@@ -6,15 +6,16 @@
  * - `name` or `[1, name]`: the row. Earlier releases take the rows under plain names for those of their whole
  *   collections, and may mark them as complete at any time. So a row that only selections need has the other key.
  * - `[name]`: the rows that are set aside.
- * - `1`: the selections.
+ * - `[3, prefix, id]`: a selection.
+ * - `1`: the selections of releases up to 0.12.0, which each write converts; see `stored-selections.ts`.
  * - `2`: the marks of `storage/forgotten.ts`.
+ * - `4`: how far `expiry.ts` has come. `5`: the note for it that some rows may be surplus.
  * - `0`, `[0, id, name]` and `[0, id, [name]]`: the selections of 0.7.0 and their copies, which each write converts. A
  *   tab of that release writes all its rows again before it marks a selection that has been removed.
  */
 import type { Key, KeyRange } from "../../storage/backend.ts";
 import { STORE_PAGE_ROWS } from "../../wire/collection-limits.ts";
 import type { Row } from "../model/row.ts";
-import type { Selection } from "../model/selection.ts";
 import type { RecordDatabase } from "./database.ts";
 import { checkRow, readSound } from "./readable.ts";
 import type { Reader } from "./readable.ts";
@@ -42,24 +43,14 @@ interface Page extends FoundRows {
   readonly high: string;
 }
 
-export interface StoredSelection extends Pick<Selection, "prefix" | "where"> {
-  /** In ms since 1970. */
-  readonly usedAt: number;
-  readonly isComplete: boolean;
-}
-
-export interface StoredLists {
-  /** By id. */
-  readonly selections: Map<string, StoredSelection>;
-  /** The prefixes whose rows are those of a finished sync, sorted. */
-  readonly prefixes: readonly string[];
-}
-
 /** The lowest and the highest name. */
 export type Span = readonly [string, string];
 
 export const EARLIER = 0;
 export const SELECTED = 1;
+export const SELECTIONS = 3;
+export const EXPIRY = 4;
+export const SURPLUS = 5;
 export const EARLIER_ROWS: KeyRange = [[EARLIER], [SELECTED]];
 
 const KEY_OF = {
@@ -157,24 +148,6 @@ export async function keysUnder(store: Reader, prefix: string): Promise<Key[]> {
   const ranges = [...PLACES.map((place) => rangeOf(place, spanOf(prefix))), EARLIER_ROWS];
   const found = await Promise.all(ranges.map((range) => store.getAllKeys(range)));
   return found.flatMap((keys) => keys.filter((key) => nameOf(key).startsWith(prefix)));
-}
-
-/** No selection is complete if a copy of 0.7.0 is among the `damaged` keys. */
-export async function readLists(
-  { rows, complete }: Record<"rows" | "complete", Reader>,
-  damaged: readonly Key[],
-): Promise<StoredLists> {
-  const selections = new Map<string, StoredSelection>();
-  const hasLostRows = damaged.some(isEarlier);
-  const [lists, prefixes] = await Promise.all([rows.getAll([EARLIER, SELECTED]), complete.getAllKeys<string>()]);
-  for (const list of lists) {
-    for (const [id, one] of list instanceof Map ? (list as typeof selections) : []) {
-      const other = selections.get(id) ?? one;
-      const isComplete = (one.isComplete || other.isComplete) && !hasLostRows;
-      selections.set(id, { ...one, usedAt: Math.max(one.usedAt, other.usedAt), isComplete });
-    }
-  }
-  return { selections, prefixes };
 }
 
 function rangeOf(place: Place, [low, high]: Span): KeyRange {

@@ -4,18 +4,20 @@
  * Invariants
  *
  * 1. A client replaces or removes only the row that it knows to be stored. Any other is merged with its own.
- * 2. A row stays while a whole collection has it, a stored selection matches it, or it has edits or may be a last copy.
- * 3. A row never leaves its plain name for the key of selections.
+ * 2. A row never leaves its plain name for the key of selections.
+ * 3. A write reads only the lists that may have its names, however many the store has.
  */
 import type { Key, ObjectStore } from "../../storage/backend.ts";
-import { ASIDE_CLUSTERS_MAX, SELECTION_UNUSED_MS } from "../../wire/collection-limits.ts";
+import { ASIDE_CLUSTERS_MAX, WRITE_SELECTIONS_MAX } from "../../wire/collection-limits.ts";
 import { includes, isSameCluster, isSameRow, mergeCopies } from "../model/row.ts";
 import type { Row } from "../model/row.ts";
-import { selectionOf } from "../model/selection.ts";
 import type { Selection } from "../model/selection.ts";
+import { readPlacer } from "./placement.ts";
+import type { Placement, RowContext, RowStores } from "./placement.ts";
 import { checksumOf } from "./readable.ts";
-import { EARLIER, EARLIER_ROWS, SELECTED, isEarlier, nameOf, readCopies, readLists, spanOf } from "./stored-rows.ts";
-import type { Copies, Span, StoredSelection } from "./stored-rows.ts";
+import { EARLIER_ROWS, SELECTED, isEarlier, nameOf, readCopies, spanOf } from "./stored-rows.ts";
+import type { Copies, Span } from "./stored-rows.ts";
+import { storeSelections } from "./stored-selections.ts";
 
 /** What a client has of one name. */
 export interface RowChange {
@@ -37,66 +39,52 @@ export interface Mark {
   readonly rows: ReadonlyMap<string, RowChange>;
 }
 
-export interface RowBatch {
+export interface RowBatch extends RowContext {
   readonly changes: ReadonlyMap<string, RowChange>;
   readonly marks: readonly Mark[];
-  /** Whether to remove the selections that are no longer used. */
-  readonly tidies: boolean;
-  readonly damaged: readonly Key[];
-  readonly now: number;
-  readonly isVerified: boolean;
   /** Ranges that include all these names. */
   spansOf(names: readonly string[]): Span[];
-  isEdited(name: string): boolean;
 }
 
-/** Under which key a name's row is stored. */
-export type Placement = "whole" | "selected" | "nowhere";
-
-export async function writeRows(
-  stores: Record<"rows" | "complete", ObjectStore>,
-  batch: RowBatch,
-): Promise<Map<string, Placement>> {
+export async function writeRows(stores: RowStores, batch: RowBatch): Promise<Map<string, Placement>> {
   const { rows: store, complete } = stores;
-  const { damaged, marks, now } = batch;
+  const { damaged, marks } = batch;
   const changes = new Map(batch.changes);
   for (const key of damaged) if (isEarlier(key) || changes.has(nameOf(key))) store.delete(key);
-  const [{ selections, prefixes }, earlier] = await Promise.all([
-    readLists(stores, damaged),
-    store.getAllKeys(EARLIER_ROWS),
-  ]);
-
-  for (const { prefix, selection, isComplete, rows } of marks) {
-    if (!selection) {
-      complete.put(true, prefix);
-      continue;
-    }
-    const { id, where } = selection;
-    const before = selections.get(id);
-    if (!before) for (const [name, change] of rows) changes.set(name, change);
-    selections.set(id, { prefix, where, usedAt: now, isComplete: isComplete || !!before?.isComplete });
+  const uses = marks.flatMap(({ selection, isComplete }) => (selection ? { selection, isComplete } : []));
+  const [continued, earlier] = await Promise.all([storeSelections(store, uses, batch), store.getAllKeys(EARLIER_ROWS)]);
+  for (const { prefix, selection, rows } of marks) {
+    if (!selection) complete.put(true, prefix);
+    else if (!continued.has(selection.id)) for (const [name, change] of rows) changes.set(name, change);
   }
-  const hasRemoved = batch.tidies && removeUnused(selections, now);
-  const isWide = hasRemoved || earlier.length > 0 || damaged.some(isEarlier);
+
+  const isWide = earlier.length > 0 || damaged.some(isEarlier);
   const spans = isWide ? [spanOf("")] : batch.spansOf([...changes.keys()]);
   const { copies: stored } = await readCopies(store, spans, batch.isVerified);
   if (isWide) for (const name of stored.keys()) if (!changes.has(name)) changes.set(name, {});
-  if (isWide || marks.length) {
-    for (const key of [EARLIER, ...earlier]) store.delete(key);
-    store.put(selections, SELECTED);
-  }
+  for (const key of earlier) store.delete(key);
 
-  const isNeeded = needsOf(batch, [...selections.values()]);
+  const undecided = [...changes].flatMap(([name, change]) => (isPlain(change, stored.get(name)) ? [] : name));
+  const place = await readPlacer(stores, undecided, batch, WRITE_SELECTIONS_MAX);
+  return placeRows(store, changes, stored, place, batch.isVerified);
+}
+
+/** Merges the changes with the `stored` copies of their names, and writes the results. */
+export function placeRows(
+  store: ObjectStore,
+  changes: ReadonlyMap<string, RowChange>,
+  stored: ReadonlyMap<string, Copies>,
+  place: (row: Row) => Placement,
+  isVerified: boolean,
+): Map<string, Placement> {
   const placements = new Map<string, Placement>();
   for (const [name, change] of changes) {
     const copies = stored.get(name) ?? { rows: [], aside: [] };
     const { row, aside } = mergeName(change, copies);
-    const isPlain = copies.whole ?? (change.isWhole || prefixes.some((prefix) => name.startsWith(prefix)));
     let placement: Placement = "nowhere";
-    if (row && isPlain) placement = "whole";
-    else if (row && isNeeded(row)) placement = "selected";
-    replace(store, name, copies.whole, placement === "whole" ? row : undefined, batch.isVerified);
-    replace(store, [SELECTED, name], copies.selected, placement === "selected" ? row : undefined, batch.isVerified);
+    if (row) placement = isPlain(change, copies) ? "whole" : place(row);
+    replace(store, name, copies.whole, placement === "whole" ? row : undefined, isVerified);
+    replace(store, [SELECTED, name], copies.selected, placement === "selected" ? row : undefined, isVerified);
     if (aside.length) store.put(aside, [name]);
     else if (copies.aside.length) store.delete([name]);
     placements.set(name, placement);
@@ -117,24 +105,9 @@ export async function writeEnd(store: ObjectStore, end: Row, isVerified: boolean
   else if (aside.length) store.delete([name]);
 }
 
-/** Returns whether it has removed any. */
-function removeUnused(selections: Map<string, StoredSelection>, now: number): boolean {
-  const { size } = selections;
-  for (const [id, { usedAt }] of selections) if (usedAt < now - SELECTION_UNUSED_MS) selections.delete(id);
-  return selections.size < size;
-}
-
-/** Invariant 2, for the rows that no whole collection has. */
-function needsOf(batch: RowBatch, selections: readonly StoredSelection[]): (row: Row) => boolean {
-  const matchers = new Map<StoredSelection, Selection | undefined>();
-  return ({ name, state, value, isAhead, parts, since }) =>
-    !!(state && (isAhead ?? parts)) ||
-    batch.isEdited(name) ||
-    selections.some((one) => {
-      if (!name.startsWith(one.prefix)) return false;
-      if (!matchers.has(one)) matchers.set(one, selectionOf(one.prefix, one.where));
-      return state ? matchers.get(one)?.matches(value, state) : since > batch.now - SELECTION_UNUSED_MS;
-    });
+/** Invariant 2. */
+function isPlain({ isWhole }: RowChange, copies: Copies | undefined): boolean {
+  return !!(copies?.whole ?? isWhole);
 }
 
 /** Invariant 1. A row of a cluster that the client has left is set aside in any case. */
