@@ -5,7 +5,7 @@ import type { OpenDocument } from "./document/document.ts";
 import type { ClientInternals } from "./document/internals.ts";
 import { filesOf } from "./files/client-files.ts";
 import { fetchFromPeers } from "./net/peer-fetch.ts";
-import { releaseWhenLoaded, storedNames } from "./outbox/documents.ts";
+import { namesByUrgency, releaseWhenLoaded } from "./outbox/documents.ts";
 
 export { HttpSocket } from "./net/http-socket.ts";
 
@@ -36,7 +36,7 @@ export async function sendOfflineEdits(
   if (!internals.offline || internals.isClosed) return;
   const others = Promise.all([sendRecords(internals), filesOf(internals).queue.scan()]);
   // Load one copy at a time, so that memory does not grow with the number of saved copies.
-  for (const name of await storedNames(internals).catch(() => [])) {
+  for (const name of await namesByUrgency(internals.storage!).catch(() => [])) {
     if (internals.isClosed) return;
     const document = client.open(name) as OpenDocument;
     document.on("deleted", (deletion: Deletion) => onDeleted?.(document.name, deletion));

@@ -12,7 +12,7 @@
  * 2. A row is removed only in a transaction that has applied it, because another tab may have written it.
  * 3. Content that a peer has is stored and read together with acknowledgements. A copy without any counts as a document
  *    that no peer has seen, whose edits cannot follow a rename or be kept after a deletion.
- * 4. A database is settled only up to a key below which a peer has all rows. A start then need not read it.
+ * 4. A database is settled only up to a key below which a peer has all rows. A start then reads it last, if at all.
  * 5. No row names hidden content as deleted, so loading the rows finds that content again (`hidden.ts`).
  */
 import * as Y from "yjs";
@@ -262,6 +262,11 @@ export function unsettledCopies(storage: UserStorage): Promise<string[]> {
   return storage.copies("", "updates");
 }
 
+/** Whether a name's copies are probably saved. Only reading them can prove it. */
+export function seemsSaved(storage: UserStorage | undefined, name: string): boolean {
+  return !!storage?.seemsSettled?.(storage.namespace + name);
+}
+
 export interface Inspection {
   /** The ids of the copies that have edits which no peer is known to have. */
   readonly unsaved: readonly string[];
@@ -290,7 +295,8 @@ export function inspectCopies(storage: UserStorage, name: string, savedStamp: st
       writers.push([...doc.store.clients.keys()]);
     }
     const incarnations = await stores.custom.getAllKeys<number>([0, Infinity]);
-    if (!unsaved.length) transaction.settle?.("updates", keys.at(-1) ?? 0);
+    if (unsaved.length) transaction.unsettle?.();
+    else transaction.settle?.("updates", keys.at(-1) ?? 0);
     return { unsaved, writers, incarnation: incarnations.at(-1), stamp };
   };
   // If the copy has been removed since it was listed, opening it has created an empty database.

@@ -14,9 +14,9 @@ export interface Outbox extends Subscribable<OutboxState> {
 }
 
 export interface OutboxState {
-  /** Whether the offline store has been read. Until then, `items` may be incomplete. */
+  /** Whether the work that is known to be unsent has been read. A browser then checks its other documents, which can add `items`. */
   readonly loaded: boolean;
-  /** Whether a peer has all of the user's work on this device. False until `loaded`. */
+  /** Whether a peer has all of the user's work on this device. False until all of the offline store has been checked. */
   readonly saved: boolean;
   readonly items: readonly OutboxItem[];
   /** Whether the browser has promised not to evict the offline store. */

@@ -7,8 +7,9 @@ import { clientError, stateError } from "../base/store.ts";
 import type { OutboxItem, UnsentSource } from "../base/unsent.ts";
 import type { OpenDocument } from "../document/document.ts";
 import type { ClientInternals } from "../document/internals.ts";
-import { inspectCopies, unsettledCopies } from "../document/offline-copy.ts";
+import { inspectCopies, seemsSaved, unsettledCopies } from "../document/offline-copy.ts";
 import type { TabMessage, TabNews } from "../document/tabs.ts";
+import type { UserStorage } from "../storage/user-storage.ts";
 import { OTHER_TAB_MS } from "./limits.ts";
 
 /** A name whose copies have yet to be read. */
@@ -20,6 +21,8 @@ interface Unread {
 
 export class UnsentDocuments implements UnsentSource {
   isLoaded: boolean;
+  /** Whether it has also read the copies that seem saved. */
+  isComplete: boolean;
   unreadable: string | undefined;
   readonly #client: ClientInternals;
   readonly #changed: () => void;
@@ -36,6 +39,7 @@ export class UnsentDocuments implements UnsentSource {
 
   constructor(client: ClientInternals, changed: () => void) {
     this.isLoaded = !client.offline;
+    this.isComplete = this.isLoaded;
     this.#client = client;
     this.#changed = changed;
     this.#listeners = [
@@ -52,17 +56,15 @@ export class UnsentDocuments implements UnsentSource {
     return [...byName.values()];
   }
 
+  /** Reads the copies that do not seem saved, and leaves the others to `refresh`. It never rejects. */
+  load(): Promise<void> {
+    return this.#scan((name) => (seemsSaved(this.#client.storage, name) ? "defer" : "read"));
+  }
+
   /** Tabs report their changes, so only a thorough refresh reads the copies again that were saved. */
-  async refresh(isThorough = false): Promise<void> {
-    const names = await this.#namesToRead().catch(() => undefined);
-    const failed = [...this.#unread].flatMap(([name, { error }]) => (error ? name : []));
-    // One at a time, so that memory does not grow with the number of saved copies.
-    for (const name of names ?? [])
-      if (isThorough || (!this.#stamps.has(name) && !this.#unread.has(name))) await this.#read(name, true);
-    for (const name of failed) await this.#read(name);
-    this.unreadable = names ? undefined : this.#client.offline;
-    this.isLoaded = true;
-    this.#changed();
+  refresh(isThorough = false): Promise<void> {
+    const isKnown = (name: string): boolean => this.#stamps.has(name) || (this.isComplete && this.#unread.has(name));
+    return this.#scan((name) => (isThorough || !isKnown(name) ? "read" : "skip"));
   }
 
   async discard({ name, error }: OutboxItem): Promise<void> {
@@ -90,6 +92,23 @@ export class UnsentDocuments implements UnsentSource {
     this.#isClosed = true;
     for (const stop of [...this.#listeners, ...this.#documents.values()]) stop();
     for (const { timer } of this.#unread.values()) clearTimeout(timer);
+  }
+
+  async #scan(plan: (name: string) => "read" | "skip" | "defer"): Promise<void> {
+    const names = await this.#namesToRead().catch(() => undefined);
+    const failed = [...this.#unread].flatMap(([name, { error }]) => (error ? name : []));
+    let hasDeferred = false;
+    // One at a time, so that memory does not grow with the number of saved copies.
+    for (const name of names ?? []) {
+      const step = plan(name);
+      if (step === "read") await this.#read(name, true);
+      if (step === "defer") hasDeferred = true;
+    }
+    for (const name of failed) await this.#read(name);
+    this.unreadable = names ? undefined : this.#client.offline;
+    this.isLoaded = true;
+    this.isComplete ||= !hasDeferred;
+    this.#changed();
   }
 
   /** A copy that is known to be saved matters only if an item may still stand for it. */
@@ -189,8 +208,14 @@ export class UnsentDocuments implements UnsentSource {
   }
 }
 
+/** The names that have offline copies, and first those that may have unsent edits. */
+export async function namesByUrgency(storage: UserStorage): Promise<string[]> {
+  const [unsettled, all] = await Promise.all([unsettledCopies(storage), storage.copies()]);
+  return [...new Set([...unsettled.filter((name) => !seemsSaved(storage, name)), ...all])];
+}
+
 /** The names that have offline copies. */
-export async function storedNames({ storage }: ClientInternals): Promise<string[]> {
+async function storedNames({ storage }: ClientInternals): Promise<string[]> {
   return (await storage?.copies()) ?? [];
 }
 

@@ -8,6 +8,7 @@
  * 3. `saved` turns false in the call that makes a change. It turns true only between calls, when no item is on its way
  *    from one source to another.
  * 4. A store that exists but cannot be read counts as an item, because a logout would delete what it holds.
+ * 5. `loaded` does not wait for the offline copies that seem saved. `saved` does, because they may not be.
  */
 import { serially } from "../base/serially.ts";
 import { Store, clientError } from "../base/store.ts";
@@ -33,6 +34,7 @@ export class SharedOutbox extends Store<OutboxState> {
   finalError: OutboxItem["error"];
   readonly #client: ClientInternals;
   readonly #byKind: Record<OutboxItem["kind"], UnsentSource> & {
+    readonly document: UnsentDocuments;
     readonly file: UnsentFiles;
     readonly record: UnsentRecords;
   };
@@ -57,7 +59,7 @@ export class SharedOutbox extends Store<OutboxState> {
     const { ended } = filesOf(client);
     const rows = new StoredRecords(engineOf(client), client.tokens.prefixes);
     const refresh = serially(async () => {
-      await this.refresh(!this.state.loaded);
+      await (this.state.loaded ? this.refresh(false) : this.#load());
       if (!this.isClosed) ended.checkAll(rows);
     });
     this.#timer = setInterval(refresh, REFRESH_MS);
@@ -66,24 +68,8 @@ export class SharedOutbox extends Store<OutboxState> {
     void refresh();
   }
 
-  async refresh(isThorough: boolean): Promise<void> {
-    if (this.isClosed) return;
-    // A page without HTTPS has no storage manager.
-    const persisted = globalThis.navigator?.storage?.persisted().catch(() => false) ?? false;
-    await Promise.all(this.#sources.map((source) => source.refresh(isThorough)));
-    for (const source of this.#sources) {
-      if (source.unreadable === undefined) this.#exists.delete(source);
-      else
-        this.#exists.set(
-          source,
-          await this.#client.storage!.list(source.unreadable).then(
-            ({ length }) => length > 0,
-            () => true,
-          ),
-        );
-    }
-    this.#persisted = await persisted;
-    this.#publish();
+  refresh(isThorough: boolean): Promise<void> {
+    return this.#read((source) => source.refresh(isThorough));
   }
 
   async discard(item: OutboxItem): Promise<void> {
@@ -98,6 +84,33 @@ export class SharedOutbox extends Store<OutboxState> {
     this.isClosed = true;
     clearInterval(this.#timer);
     for (const source of this.#sources) source.close();
+  }
+
+  /** Invariant 5. */
+  async #load(): Promise<void> {
+    const { document } = this.#byKind;
+    await this.#read((source) => (source === document ? document.load() : source.refresh(true)));
+    if (!document.isComplete) await this.refresh(false);
+  }
+
+  async #read(readSource: (source: UnsentSource) => Promise<void>): Promise<void> {
+    if (this.isClosed) return;
+    // A page without HTTPS has no storage manager.
+    const persisted = globalThis.navigator?.storage?.persisted().catch(() => false) ?? false;
+    await Promise.all(this.#sources.map(readSource));
+    for (const source of this.#sources) {
+      if (source.unreadable === undefined) this.#exists.delete(source);
+      else
+        this.#exists.set(
+          source,
+          await this.#client.storage!.list(source.unreadable).then(
+            ({ length }) => length > 0,
+            () => true,
+          ),
+        );
+    }
+    this.#persisted = await persisted;
+    this.#publish();
   }
 
   /** Invariant 3. Many changes in one call cost one list. */
@@ -124,7 +137,7 @@ export class SharedOutbox extends Store<OutboxState> {
       items.length === earlier.length &&
       items.every((item, at) => FIELDS.every((field) => item[field] === earlier[at]![field]));
     const loaded = this.#persisted !== undefined && this.#sources.every(({ isLoaded }) => isLoaded);
-    const isEmpty = !items.length && !this.#byKind.file.isExpecting;
+    const isEmpty = !items.length && this.#byKind.document.isComplete && !this.#byKind.file.isExpecting;
     this.set({
       loaded,
       saved: loaded && isEmpty && this.#sources.every((source) => !source.unreadable || this.#exists.has(source)),

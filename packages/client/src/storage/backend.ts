@@ -44,9 +44,12 @@ export interface Transaction {
   commit(): void;
   /**
    * Lets {@link Backend.list} leave the database out for as long as `key` is the highest that this store with
-   * `autoIncrement` has had, or 0 for none. It has no effect once a transaction of the connection has failed.
+   * `autoIncrement` has had, or 0 for none. It has no effect once a transaction of the connection has failed. A
+   * back end that cannot be sure of this has {@link Backend.seemsSettled} instead.
    */
   settle?(store: string, key: number): void;
+  /** Says that {@link Backend.seemsSettled} would be wrong. */
+  unsettle?(): void;
 }
 
 /** It may await only the calls of its stores. If it throws, the transaction changes nothing. */
@@ -84,6 +87,8 @@ export interface Backend extends OfflineStorage {
    * store, it may leave out those in which that is settled.
    */
   list(unlessSettled?: string): Promise<string[]>;
+  /** Whether the database was settled, and no row is known to have been added since. It can be wrong either way. */
+  readonly seemsSettled?: (name: string) => boolean;
   /** Waits for earlier transactions. The database need not exist. */
   delete(name: string): Promise<void>;
   /** A message reaches the other channels of that name, in all clients that share this store, in a later task. */

@@ -1,6 +1,7 @@
 /** The back end for browsers. It is the only file that uses IndexedDB. */
 import type { Backend, Database, KeyRange, Mode, ObjectStore, Task } from "./backend.ts";
 import { logoutMark } from "./logout-mark.ts";
+import { settledMark } from "./settled-marks.ts";
 import { openChannel } from "./tabs.ts";
 
 /** An empty frame, whose `indexedDB` replaces the page's once that is dead. */
@@ -12,6 +13,7 @@ export const browserStorage: Backend = {
   verifiesValues: false,
   openChannel,
   logoutMark,
+  seemsSettled: settledMark,
 
   open: (name, schema, lost, mayCreate) =>
     withFactory(async (factory) => {
@@ -37,7 +39,10 @@ export const browserStorage: Backend = {
       throw error;
     }),
 
-  delete: (name) => withFactory((factory) => resultOf(factory.deleteDatabase(name))),
+  delete: async (name) => {
+    await withFactory((factory) => resultOf(factory.deleteDatabase(name)));
+    settledMark(name, false);
+  },
 };
 
 /**
@@ -65,6 +70,7 @@ function databaseOf(database: IDBDatabase, lost: () => void): Database {
     database.close();
     lost();
   };
+  const unsettle = (): unknown => settledMark(database.name, false);
   database.onclose = database.onversionchange = lose;
   return {
     close: () => database.close(),
@@ -89,8 +95,13 @@ function databaseOf(database: IDBDatabase, lost: () => void): Database {
           throw error;
         }
         const stores = {} as Record<Name, ObjectStore>;
-        for (const name of names) stores[name] = storeOf(transaction.objectStore(name));
-        const result = (async () => task(stores, transaction))();
+        for (const name of names) stores[name] = storeOf(transaction.objectStore(name), unsettle);
+        const settle = (store: string, key: number): void => {
+          const later = stores[store as Name].getAllKeys([key, Infinity]);
+          // An empty database gets no mark, so a user who has never reached a peer has none that could be wrong.
+          later.then((keys) => settledMark(database.name, keys.at(-1) === key), unsettle);
+        };
+        const result = (async () => task(stores, { commit: () => transaction.commit(), settle, unsettle }))();
         transaction.oncomplete = () => resolve(result);
         // WebKit may never abort a transaction in which a request has failed.
         transaction.onabort = transaction.onerror = ({ target }) =>
@@ -104,7 +115,7 @@ function databaseOf(database: IDBDatabase, lost: () => void): Database {
   };
 }
 
-function storeOf(store: IDBObjectStore): ObjectStore {
+function storeOf(store: IDBObjectStore, unsettle: () => void): ObjectStore {
   const bound = (range?: KeyRange): IDBKeyRange | undefined => range && IDBKeyRange.bound(...range);
   // A request throws if its transaction has ended. Thrown into a task, that would leave the reads beside it unhandled.
   const read = async <Value>(request: () => IDBRequest): Promise<Value> => {
@@ -117,7 +128,11 @@ function storeOf(store: IDBObjectStore): ObjectStore {
     getAll: (range, count) => read(() => store.getAll(bound(range), count)),
     getAllKeys: (range, count) => read(() => store.getAllKeys(bound(range), count)),
     put: (value, key) => store.put(value, key as IDBValidKey),
-    add: (value) => store.add(value),
+    add: (value) => {
+      // The page may unload before the request succeeds, and an earlier transaction may still settle the database.
+      unsettle();
+      store.add(value).onsuccess = unsettle;
+    },
     delete: (key) => {
       // If the page unloads after `commit`, WebKit drops the queued writes but commits the deletions. Only its errors have
       // a `line`, which also shows in workers and under any user agent.

@@ -33,6 +33,7 @@ export class UserStorage {
   declare readonly verifiesValues: boolean;
   /** A channel to the other clients that share the store, such as the user's other tabs. */
   declare readonly openChannel: Backend["openChannel"];
+  declare readonly seemsSettled: Backend["seemsSettled"];
   readonly #backend: Backend;
   readonly #scheduler: Scheduler;
   /** A logout after this time ends the client. */
@@ -43,6 +44,7 @@ export class UserStorage {
     this.hasBlobs = backend.hasBlobs;
     this.verifiesValues = backend.verifiesValues;
     this.openChannel = (name, receive) => backend.openChannel(name, receive);
+    this.seemsSettled = backend.seemsSettled;
     this.#backend = backend;
     schedulers.set(backend, (this.#scheduler = schedulers.get(backend) ?? new Scheduler()));
     this.#since = Math.max(this.#lastLogout(), Date.now() - 1);

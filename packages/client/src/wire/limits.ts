@@ -136,5 +136,7 @@ export const END_CHECKPOINT_NAMES_MIN = 100;
 /** The age at which an open list replaces such a checkpoint, and the growth that makes it do so earlier. */
 export const END_CHECKPOINT_MS = 900_000;
 export const END_CHECKPOINT_GROWTH = 1.03;
+/** The keys of `localStorage` that mark offline copies as saved. Of two copies that share a key, only one has a mark. */
+export const SETTLED_MARKS_MAX = 8_192;
 /** The forgotten prefixes of which a store keeps a mark, for tabs that have missed the message. */
 export const FORGOTTEN_PREFIXES_MAX = 1_000;
