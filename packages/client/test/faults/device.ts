@@ -14,6 +14,8 @@ import { Page } from "./page.ts";
 import { Runtime } from "./runtime.ts";
 
 export const USERS = ["ann", "ben"];
+export const SHELVES = [1, 2];
+const STOCK = SHELVES.flatMap((shelf) => ["a", "b"].map((id) => ({ name: `stock/${id}/${shelf}`, value: { shelf } })));
 const TICK_MS = 250;
 /** After this many ticks, which are over ten minutes on its own clock, the device counts as stuck. */
 const TICKS_MAX = 1_500;
@@ -33,6 +35,8 @@ export class Device {
   readonly obsolete = ["orders/x", "orders/y", "orders/z"];
   /** By name, the incarnation after its last erasure. */
   readonly #erasures = new Map();
+  /** That of the next page's client. */
+  release = "current";
   /** While it is set, every call to storage waits for it. */
   stall;
   endStall;
@@ -48,6 +52,7 @@ export class Device {
     await peer.writeRecords(
       [...this.orders, ...this.obsolete].map((name) => ({ name, value: { status: "open", isOriginal: true } })),
     );
+    await peer.writeRecords(STOCK);
     for (const name of this.notes) await peer.write(name, "start", { format: "text", root: "body" });
     await settle(...this.peers);
     this.wires = await Promise.all(this.peers.map((one) => Wire.to(one)));
@@ -70,8 +75,8 @@ export class Device {
 
   openPage(user, preferredPeer = 0) {
     const urls = this.wires.map(({ url }) => url);
-    const page = new Page(this, this.#pages.length, user, preferredPeer === 0 ? urls : urls.toReversed());
-    page.log(`opens, and prefers peer ${preferredPeer}`);
+    const page = new Page(this, this.#pages.length, user, preferredPeer === 0 ? urls : urls.toReversed(), this.release);
+    page.log(`opens with the ${this.release} client, and prefers peer ${preferredPeer}`);
     this.absent.delete(user);
     this.#pages.push(page);
     return page;
@@ -163,6 +168,13 @@ export class Device {
       () => page.status === "killed" || this.#checks.push(check()),
       () => {},
     );
+  }
+
+  checkStock(page, where, { loaded, connection, records }): void {
+    const expected = STOCK.filter(({ value }) => !where || value.shelf === where.shelf);
+    if (!loaded || connection === "closed" || records.length === expected.length) return;
+    this.violations.push(`loaded without its rows: ${JSON.stringify(where)} has ${records.length}`);
+    page.log(this.violations.at(-1));
   }
 
   /** Pages that are at work may still be deleting. */

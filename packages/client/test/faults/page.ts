@@ -18,12 +18,13 @@ export class Page {
   readonly #id;
   readonly #device;
   readonly #notes = new Map();
+  #shelf;
 
-  constructor(device, id, user, peers) {
+  constructor(device, id, user, peers, release) {
     this.#device = device;
     this.#id = id;
     this.user = user;
-    this.runtime = new Runtime(device.clock, device.store.globals);
+    this.runtime = new Runtime(device.clock, device.store.globals, release);
     const { yarrow } = this.runtime;
     this.storage = new FaultyStorage(device.store.backEndOf(yarrow), this);
     this.client = yarrow.connect({ peers, token: user, offline: user, storage: this.storage.backEnd });
@@ -54,6 +55,19 @@ export class Page {
     this.orders?.close();
     this.where = where;
     this.orders = this.runtime.yarrow.collection(this.client, "orders/", { where });
+  }
+
+  /** Opens a list of records that never change, so it must have them all whenever it is `loaded`. */
+  browse(where): void {
+    this.log(`browses ${JSON.stringify(where)}`);
+    this.#shelf?.close();
+    this.#shelf = this.runtime.yarrow.collection(this.client, "stock/", { where });
+    this.#shelf.subscribe((state) => this.status === "running" && this.#device.checkStock(this, where, state));
+  }
+
+  forget(prefix): void {
+    this.log(`forgets ${prefix}`);
+    this.runtime.yarrow.forget(this.client, prefix).catch(({ code }) => this.log(`fails to forget with ${code}`));
   }
 
   open(name) {

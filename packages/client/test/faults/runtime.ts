@@ -3,21 +3,23 @@ import { join } from "node:path";
 import { compileFunction } from "node:vm";
 import { buildSync } from "esbuild";
 import * as Y from "yjs";
+import { PREVIOUS_RELEASE, previousSource } from "../previous-release.ts";
 
 const MODULES = ["index", "collection", "files", "outbox", "storage/indexed-db"];
 const NEVER = new Promise(() => {});
 
-/** Each call of it evaluates the modules again. Its parameters hide the globals that a page has to itself. */
-let load;
-function compileModules(parameters) {
+/** By release. Each call of one evaluates the modules again. Its parameters hide the globals that a page has to itself. */
+const loaders = {};
+
+function currentSource() {
   const contents = MODULES.map((name) => `export * from "./${name}.ts";`).join("\n");
   const stdin = { contents, resolveDir: join(import.meta.dirname, "../../src") };
   const options = { bundle: true, write: false, format: "cjs", external: ["yjs"], conditions: ["yarrow-src"] } as const;
-  return compileFunction(buildSync({ stdin, ...options }).outputFiles[0].text, parameters, { filename: "client.js" });
+  return buildSync({ stdin, ...options }).outputFiles[0].text;
 }
 
 /** Returns the exports of a new copy of the client's modules. All pages of a process must replace the same globals. */
-export function loadClient(replaced, events: EventTarget) {
+export function loadClient(replaced, events: EventTarget, release = "current") {
   const globals = { ...replaced, navigator: {}, process: undefined };
   for (const method of ["addEventListener", "removeEventListener", "dispatchEvent"])
     globals[method] = events[method].bind(events);
@@ -25,8 +27,9 @@ export function loadClient(replaced, events: EventTarget) {
   const scope = { ...globals, module, require: () => Y };
   scope.globalThis = new Proxy(globals, { get: (own, name) => (name in own ? own[name] : globalThis[name]) });
   scope.window = scope.globalThis;
-  load ??= compileModules(Object.keys(scope));
-  load(...Object.values(scope));
+  const source = release === PREVIOUS_RELEASE ? previousSource : currentSource;
+  loaders[release] ??= compileFunction(source(), Object.keys(scope), { filename: `client-${release}.js` });
+  loaders[release](...Object.values(scope));
   return module.exports;
 }
 
@@ -42,12 +45,12 @@ export class Runtime {
   readonly #killed = new AbortController();
 
   /** `clock.ms` is the time that has passed on the device. */
-  constructor(clock, storageGlobals) {
+  constructor(clock, storageGlobals, release?: string) {
     this.#clock = clock;
     const { indexedDB, IDBKeyRange, localStorage, BroadcastChannel } = storageGlobals;
     const storage = { indexedDB, IDBKeyRange, localStorage, BroadcastChannel };
     const globals = { ...this.#time(), ...this.#network(), ...storage };
-    this.yarrow = loadClient(globals, this.#events);
+    this.yarrow = loadClient(globals, this.#events, release);
   }
 
   /** Runs each timer that is due once, however late it is. */

@@ -1,10 +1,12 @@
 /** What the users, the storage and the network do to a device in a random run. */
 import { Random } from "@yarrow/core/test/faults/random.ts";
-import { USERS } from "./device.ts";
+import { PREVIOUS_RELEASE } from "../previous-release.ts";
+import { SHELVES, USERS } from "./device.ts";
 import { FAULTS } from "./faulty-storage.ts";
 
 const STEPS = 80;
 const PAGES_MAX = 3;
+const AGING_SEED_OFFSET = 1_000_000;
 const DAY_MS = 86_400_000;
 /** Ticks and their length. Without a pause, the next step meets calls that are under way. The last outlasts a deadline. */
 const PAUSES = [[0], [0], [1, 10], [2, 10], [4, 50], [8, 50], [4, 250], [8, 250], [12, 1_000]];
@@ -41,14 +43,27 @@ const STEP_KINDS = [
 ];
 const TOTAL_WEIGHT = STEP_KINDS.reduce((sum, [weight]) => sum + weight, 0);
 
+/** These let the stored lists age, beside the other steps. Each has its chance to precede one of those. */
+const AGING_KINDS = [
+  [0.15, ({ page, random }) => page.browse(random.chance(0.1) ? undefined : { shelf: random.pick(SHELVES) })],
+  [0.03, ({ page, random }) => page.forget(random.pick(["stock/", "stock/a/", "stock/a/"]))],
+  [0.02, ({ device }) => (device.log("a month passes"), device.tick(31 * DAY_MS))],
+];
+
 export async function runSteps(device, seed) {
   const choices = new Random(seed);
+  const aging = new Random(seed + AGING_SEED_OFFSET);
   for (let step = 0; step < STEPS; step++) {
     // What a step draws may depend on timing, and must not affect the later ones.
     const random = choices.fork();
     let roll = choices.next() * TOTAL_WEIGHT;
     const [, perform] = STEP_KINDS.find(([weight]) => (roll -= weight) < 0);
+    device.release = aging.chance(0.3) ? PREVIOUS_RELEASE : "current";
     const page = random.pick(activePages(device)) ?? openPage({ device, random });
+    for (const [chance, age] of AGING_KINDS) {
+      const own = aging.fork();
+      if (own.chance(chance) && page.status === "running") await age({ device, page, random: own });
+    }
     if (page.status === "running") await perform({ device, page, random });
     const [ticks, ms] = choices.pick(PAUSES);
     for (let tick = 0; tick < ticks; tick++) await device.tick(ms);
