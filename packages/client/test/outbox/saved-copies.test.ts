@@ -72,7 +72,7 @@ it("[WEB191] the outbox sends the unsent document and is loaded before it reads 
 it("[WEB191] sendOfflineEdits sends the unsent document first, and resolves after the others", async () => {
   const device = await startBrowser(CURRENT, CURRENT);
   const { client, release, opened } = openHeld(device, ["a", "b", "c"]);
-  const resolved = vi.fn();
+  const resolved = vi.fn<() => void>();
   const sent = CURRENT.sendOfflineEdits(client).then(resolved);
   await expect.poll(() => storedText(device.peer, "z")).toBe("unsaved");
   expect(opened[0]).toBe("z");
@@ -113,7 +113,7 @@ describe("an edit of 0.12.0 in a copy that seems saved", () => {
     const device = await startBrowser(CURRENT, PREVIOUS);
     const { client, release } = openHeld(device, ["z"], false);
     const box = CURRENT.outbox(client);
-    const saved = vi.fn();
+    const saved = vi.fn<() => void>();
     box.subscribe((state) => state.saved && saved());
     box.saved().then(saved, () => {});
     await until(() => box.state.loaded);
