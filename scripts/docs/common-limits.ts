@@ -187,6 +187,8 @@ export const COMMON_LIMITS: Readonly<Record<string, readonly (readonly [what: st
     ["Addresses that a peer announces", "{ADDRESSES_MAX}"],
     ["Membership statements", "{STATEMENTS_MAX}"],
     ["Metered links in a row that awareness and lag reports cross", "{METERED_HOPS_MAX}"],
+    ["Recording of conflicts before a demotion", "{DEMOTION_SEARCH_MS}"],
+    ["Search for conflicts after a promotion", "{INHERITED_DOCUMENTS_MAX} documents in {INHERITED_ROWS_MAX} log rows"],
     ["Disk sync before a peer turns clients away", "{DISK_STALL_MS}"],
     ["Unreadable pages that a peer repairs by itself", "{disk-reader:UNREADABLE_PAGES_MAX}"],
     ["Write-ahead log during a backup (`BACKUP_WAL_BYTES_MAX`)", "{BACKUP_WAL_BYTES_MAX}"],

@@ -127,6 +127,8 @@ export interface Edit {
   /** The sender has its content from a peer, so the edit never begins a different document. */
   readonly wasSynced?: boolean | undefined;
   readonly expects?: Expected;
+  /** The peer repeats a user's earlier write by itself, which it may still do while it prepares its demotion. */
+  readonly isRepeat?: boolean | undefined;
   /** The edit is checked and acknowledged like any other, but not applied. */
   readonly isTrial?: boolean | undefined;
   /** Asks for the `transition` in the effect `saved`. */
@@ -405,8 +407,8 @@ export interface SetRole {
   readonly request: RequestId;
   readonly role: Role;
   /**
-   * Only start to reject edits as that role would, except those of reserved documents. The caller can then write its
-   * last records about the edits, and repeats the request without this flag.
+   * Only start to reject users' writes as that role would. The caller can then write its last records about them, and
+   * repeats the request without this flag.
    */
   readonly isPreparing?: true;
 }

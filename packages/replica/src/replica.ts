@@ -396,9 +396,9 @@ export class Replica {
     return this.#parts.departure.obstacles();
   }
 
-  /** Why this replica refuses local writes; undefined if it accepts them. */
-  refusal(): RoleRefusal | undefined {
-    return this.#parts.roles.refusal();
+  /** Why this replica refuses its own writes, or a user's write to `name`; undefined if it accepts them. */
+  refusal(name?: string): RoleRefusal | undefined {
+    return this.#parts.roles.refusal(name);
   }
 
   /** Whether a rule checks the writes to this name. */
@@ -540,7 +540,7 @@ export class Replica {
   }
 
   #delete(event: DeleteDocument, now: number): void {
-    const failure = this.#parts.roles.refusal();
+    const failure = this.#parts.roles.refusal(event.name);
     if (failure !== undefined) return this.#emit({ type: "deleted", request: event.request, existed: false, failure });
     const answer = stageDeletion(this.#parts, event, now);
     if (answer !== undefined) this.#emit(answer);

@@ -31,6 +31,9 @@ export interface RoleRefusal {
   readonly detail: string;
 }
 
+/** Stands for every document that users can write. */
+export const ANY_DOCUMENT = "";
+
 /** Peers named in a rejection. About this many fit in a WebSocket close frame. */
 const NAMED_MAX = 3;
 
@@ -58,7 +61,7 @@ export class Roles {
     return this.#remembered;
   }
 
-  /** Why this replica rejects local writes, or those to one document. Undefined if it accepts them. */
+  /** Why this replica rejects its own writes, or a user's write to `name`. Undefined if it accepts them. */
   refusal(name?: string): RoleRefusal | undefined {
     if (this.hasEndedWrites && this.#role === "writer")
       return { code: "YARROW_PEER_CLOSED", detail: "the peer is closed" };

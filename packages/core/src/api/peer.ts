@@ -203,7 +203,8 @@ export interface Peer<Doc = Y.Doc, Listen = any>
   readonly role: Role;
   /**
    * Makes this peer a writer or a follower and stores the role in the data folder. Sessions and handles stay open,
-   * while links reconnect. A writer that becomes a follower goes on sending its writes after this call has returned.
+   * while links reconnect. A writer that becomes a follower rejects writes at once, and records the conflicts that are
+   * due for up to 5 seconds. It goes on sending its writes after this call has returned.
    * Before you promote another peer, wait until `status().demotion` lists it as confirmed.
    * Errors: YARROW_STORE_FULL.
    */

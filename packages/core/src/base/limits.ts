@@ -94,6 +94,9 @@ export const BACKLOG_BYTES_MAX = 64 * MIB;
 /** After this many bytes of clients' updates in one step, further events wait for the next. Higher: longer pauses. */
 export const STEP_UPDATE_BYTES = 512 * KIB;
 
+/** The longest time for which a demotion records the conflicts that are due, before it stores the role. */
+export const DEMOTION_SEARCH_MS = 5_000;
+
 /** A peer turns its clients away while a disk sync has been running for this long. */
 export const DISK_STALL_MS = 10_000;
 

@@ -70,8 +70,8 @@ export interface HandleHost {
   token(subscriber: SubscriberId, name: string): string;
   /** How many other peers must commit an edit before it is acknowledged. */
   readonly copiesWanted: number;
-  /** Why the peer's role forbids local writes, or undefined if it allows them. */
-  refusal(): RoleRefusal | undefined;
+  /** Why the peer's role forbids its own writes, or a user's write to `name`. Undefined if it allows them. */
+  refusal(name?: string): RoleRefusal | undefined;
   /** Whether the peer currently rejects local changes. */
   readOnly(): boolean;
   /** Routes the effects for this subscriber id to the handle. */

@@ -32,6 +32,8 @@ export interface Edit {
   readonly wasSynced?: boolean | undefined;
   /** The Yjs client id of a new document's creator. Every peer that gets the edit derives the same origin from it. */
   readonly ownClient?: number | undefined;
+  /** The peer repeats a user's earlier write by itself, which it may still do while it prepares its demotion. */
+  readonly isRepeat?: boolean | undefined;
   /** The edit is checked like any other, but not applied. */
   readonly isTrial?: boolean | undefined;
   /** Asks for the outcome's `transition`. */
@@ -98,8 +100,8 @@ export class SingleEdit implements HandleLike {
     }
     this.#progress = "written";
     const { principal = "", expects, by } = this.#options;
-    const { ownClient, wasSynced, isStored, madeOn, removesBlocks, isTrial, wantsTransition } = this.#edit;
-    const rules = { ownClient, wasSynced, isStored, madeOn, removesBlocks, isTrial, wantsTransition };
+    const { ownClient, wasSynced, isStored, madeOn, removesBlocks, isRepeat, isTrial, wantsTransition } = this.#edit;
+    const rules = { ownClient, wasSynced, isStored, madeOn, removesBlocks, isRepeat, isTrial, wantsTransition };
     const edit = { type: "edit", subscriber: this.#subscriber, update, by, principal, sender, ...rules } as const;
     this.#host.submit(expects === undefined ? edit : { ...edit, expects });
   }

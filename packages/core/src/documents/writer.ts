@@ -109,7 +109,7 @@ export class Writer {
     checkPrincipal(principal);
     if (timeoutMs !== undefined) checkTimeout(timeoutMs);
     signal?.throwIfAborted();
-    const refusal = this.#host.refusal();
+    const refusal = this.#host.refusal(name);
     if (refusal !== undefined) throw new YarrowError(refusal.code, `${name}: ${refusal.detail}`);
   }
 

@@ -30,6 +30,8 @@ export interface Change {
    * may hide content, or be hidden). After a restart, `ended` also stands for `settled`, and every commit is `merged`.
    */
   readonly kind: "written" | "merged" | "ended" | "settled" | "erased";
+  /** The row's log position, if the change is from before the start. */
+  readonly replayed?: ArrivalSequence;
 }
 
 export interface Handler {
@@ -68,6 +70,7 @@ export interface DueNames {
   add(name: string, after: ArrivalSequence): void;
   /** Undefined if the name is not due. */
   after(name: string): ArrivalSequence | undefined;
+  size(): number;
   /** Attempts the work that is due for these names now, unless it is stuck. Never rejects: work that fails stays due. */
   finish(names: readonly string[] | ((name: string) => boolean)): Promise<void>;
 }
@@ -186,6 +189,7 @@ export class NameQueue {
     return {
       add: (name, after) => this.#add(lane, [name], after),
       after: (name) => lane.due.get(name)?.after,
+      size: () => lane.due.size,
       finish: (names) => this.#finish(lane, names),
     };
   }
@@ -210,7 +214,7 @@ export class NameQueue {
     else if (fact.kind === "committed") {
       for (const name of fact.names) this.#changed({ name, kind: "written" });
       this.#observed = this.#store.lastSequence();
-      if (this.#scheduler.now() - this.#markedAtMs >= MARK_INTERVAL_MS) this.#writeMarks();
+      if (this.#scheduler.now() - this.#markedAtMs >= MARK_INTERVAL_MS) this.writeMarks();
     } else if (fact.kind === "role" && fact.role === "writer") {
       for (const lane of this.#lanes) {
         this.#add(lane, lane.due.keys(), this.#observed);
@@ -221,12 +225,20 @@ export class NameQueue {
 
   /** Stores the handlers' log positions now. Otherwise they are as old as the last burst of commits. */
   async saveMarks(): Promise<void> {
-    this.#writeMarks();
+    this.writeMarks();
     await this.#store.syncs.write(() => this.#store.transaction(() => undefined));
   }
 
+  /** Stores the handlers' log positions with the next transaction. */
+  writeMarks(): void {
+    if (this.#isReplaying) return;
+    this.#markedAtMs = this.#scheduler.now();
+    for (const { handler, due } of this.#lanes)
+      handler.mark?.write([...due.values()].reduce((least, { after }) => Math.min(least, after), this.#observed));
+  }
+
   async close(): Promise<void> {
-    if (!this.#isClosed) this.#writeMarks();
+    if (!this.#isClosed) this.writeMarks();
     this.#isClosed = true;
     for (const { deadline } of this.#lanes) deadline.clear();
     for (const { running } of this.#lanes) await running;
@@ -247,7 +259,7 @@ export class NameQueue {
         const rows = this.#store.listArrivals(through, ROWS_PER_READ);
         for (const { name, incarnation, sequence } of rows) {
           for (const kind of ["written", "merged"] as const)
-            this.#add(lane, handler.dueAfter({ name, kind }), sequence - 1);
+            this.#add(lane, handler.dueAfter({ name, kind, replayed: sequence }), sequence - 1);
           if (incarnation > 1) this.#add(lane, handler.dueAfter({ name, kind: "ended" }), 0);
         }
         through = rows.at(-1)?.sequence ?? end;
@@ -426,13 +438,6 @@ export class NameQueue {
     const more = others.length > 0 ? `; ${others.length} more documents are affected` : "";
     const [name, { atRisk }] = first;
     return `edits to ${JSON.stringify(name)} are only in this peer's history: ${atRisk}${more}`;
-  }
-
-  #writeMarks(): void {
-    if (this.#isReplaying) return;
-    this.#markedAtMs = this.#scheduler.now();
-    for (const { handler, due } of this.#lanes)
-      handler.mark?.write([...due.values()].reduce((least, { after }) => Math.min(least, after), this.#observed));
   }
 
   /** A step can commit a deletion and prune the history before its facts arrive here. */

@@ -12,6 +12,7 @@ import type { CopyResult } from "../api/copy.ts";
 import type { KeptVersion } from "../api/versions.ts";
 import type { PeerArchive } from "../archive/peer-archive.ts";
 import { AuthorRecorder } from "../features/authors/author-recorder.ts";
+import { atMost } from "../base/concurrency/at-most.ts";
 import { NameLocks } from "../base/concurrency/name-locks.ts";
 import type { Problems } from "../base/monitoring/problems.ts";
 import { NO_EVIDENCE } from "../companions/row-marks.ts";
@@ -108,6 +109,7 @@ export class Features {
   readonly revocations: Revocations;
   readonly uploads: UnfinishedUploads;
   readonly #shared: RenameParts & Pick<FeatureParts, "host" | "store">;
+  readonly #parts: FeatureParts;
   readonly #roleChanges = new NameLocks();
   readonly #closing = new AbortController();
   readonly tasks: TaskRunner;
@@ -117,6 +119,7 @@ export class Features {
 
   constructor(parts: FeatureParts) {
     const { options, store, replica, clock, host } = parts;
+    this.#parts = parts;
     const committed = (): Promise<void> => host.committed();
     const synced = (): Promise<void> => store.syncs.synced().then(() => this.#closing.signal.throwIfAborted());
     const reader = (this.reader = new DocumentReader({ ...parts, synced, committed }));
@@ -140,6 +143,7 @@ export class Features {
     this.content = new PeerContent({ ...forContent, large, readVersion: this.versions.read, versions: this.versions });
     this.conflicts = new PeerConflicts({
       ...forContent,
+      log: options.log,
       deletedStateWaitMs: options.delays.deletedStateWaitMs,
       filesOf: async (name, only) => (hasFiles(store) ? (await this.files()).prepareCopy(name, only) : undefined),
       recorder: this.authors,
@@ -245,16 +249,22 @@ export class Features {
     if (fact.kind === "role") this.rows?.followRole().catch(() => undefined);
   }
 
-  /** A follower cannot write author records, so a writer first stops taking edits, and records those that it has. */
+  /** A follower cannot record conflicts or authors, so a writer first refuses users' edits, and records those that are due. */
   setRole(role: Role): Promise<void> {
     const ask = async (preparing: Pick<SetRole, "isPreparing">): Promise<void> => {
       const { requests } = this.#shared.host;
       const { failure } = await requests.ask<RoleSet>((request) => ({ type: "set-role", request, role, ...preparing }));
       if (failure !== undefined) throw new YarrowError(failure.code, failure.detail);
     };
-    if (!this.authors.isEnabled) return ask({});
     return this.#roleChanges.hold("", undefined, async () => {
-      if (role === "follower") await ask({ isPreparing: true }).then(() => this.flush());
+      if (role === "follower" && !this.#parts.isFollower()) {
+        await ask({ isPreparing: true });
+        await atMost(this.#parts.options.delays.demotionSearchMs, this.conflicts.finish());
+        await this.flush();
+        this.#closing.signal.throwIfAborted();
+        this.conflicts.noteDemotion();
+        this.queue.writeMarks();
+      }
       await ask({});
     });
   }

@@ -1,25 +1,29 @@
 /**
  * The outcome of a demotion, for the status and the log. The engine (`replica/src/demotion/`) compares documents, but
- * edits of a document that another writer has renamed or deleted may exist only in this peer's history. A follower cannot
- * rescue them, so no peer counts as confirmed unless a writer does.
+ * some edits may exist only in this peer's history: those of a document that another writer has renamed or deleted, and
+ * those that a merge has hidden. A follower cannot rescue them, so no peer counts as confirmed unless a writer does.
  */
 import type { Fact, Replica } from "@yarrow/replica";
 import type { DemotionStatus } from "../api/status.ts";
 import { sleep } from "../base/time/background.ts";
+import { atMost } from "../base/concurrency/at-most.ts";
 import { overallState } from "../base/monitoring/demotion-state.ts";
 import type { LogLine } from "../base/monitoring/log.ts";
 import { performance } from "../base/time/performance.ts";
 import type { NameQueue } from "../engine/name-queue.ts";
+import type { PeerConflicts } from "../features/conflicts/peer-conflicts.ts";
 import type { PeerNames } from "../members/peer-names.ts";
 
 type Verdict = Pick<DemotionStatus["peers"][number], "state" | "detail">;
 
 const POLL_MS = 100;
-const CHECKING: Verdict = { state: "sending", detail: "may lack edits of renamed or deleted documents" };
+const CHECKING: Verdict = { state: "sending", detail: "may lack conflicts, or edits of renamed or deleted documents" };
+const UNSEARCHED = "may lack conflicts, because this peer is still searching for them";
 
 export interface PeerDemotionParts {
   readonly replica: Replica;
   readonly queue: NameQueue;
+  readonly conflicts: Pick<PeerConflicts, "finish" | "areSearched">;
   readonly peerNames: PeerNames;
   readonly options: { readonly log: (line: LogLine) => void };
 }
@@ -67,15 +71,19 @@ export class PeerDemotion {
 
   /** A writer that has the same edits rescues them, and its records take a moment to arrive. */
   async #awaitRescues(): Promise<Verdict> {
-    const { queue, replica } = this.#parts;
+    const { queue, conflicts, replica } = this.#parts;
     const deadline = performance.now() + replica.config.roleDrainMs;
     for (;;) {
       await queue.finish("lineage");
+      await atMost(Math.max(0, deadline - performance.now()), conflicts.finish());
       if (this.#isClosed) return { state: "unconfirmed", detail: CHECKING.detail };
       const { unsaved } = queue;
-      if (unsaved === undefined) return { state: "confirmed", detail: undefined };
+      if (unsaved === undefined && conflicts.areSearched) return { state: "confirmed", detail: undefined };
       if (performance.now() >= deadline)
-        return { state: "unconfirmed", detail: `lacks some edits, because ${unsaved}` };
+        return {
+          state: "unconfirmed",
+          detail: unsaved === undefined ? UNSEARCHED : `lacks some edits, because ${unsaved}`,
+        };
       await sleep(POLL_MS);
     }
   }

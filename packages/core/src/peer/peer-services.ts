@@ -216,7 +216,8 @@ export class PeerServices {
     });
     this.transfers = new TransferGiver({ ...parts, saveProgress: () => this.features.queue.saveMarks() });
     this.features = this.#createFeatures();
-    this.demotion = new PeerDemotion({ ...parts, queue: this.features.queue, peerNames: this.peerNames });
+    const { queue, conflicts } = this.features;
+    this.demotion = new PeerDemotion({ ...parts, queue, conflicts, peerNames: this.peerNames });
     this.features.conflicts.onChanged((name, count) => this.#conflictWatch.changed(name, count));
     this.members = this.#createMemberAdmin();
     this.limits = new LimitWatch({ ...parts, ...this.#forWatches(), log: options.log });
@@ -458,7 +459,7 @@ export class PeerServices {
       committed: () => this.loop.committed(),
       nextSubscriber: this.#nextSubscriber,
       token: (subscriber, name) => encodeTokenText(this.#parts.replica.token(subscriber, name)),
-      refusal: () => this.#parts.replica.refusal(),
+      refusal: (name) => this.#parts.replica.refusal(name),
       readOnly: () => this.#storeFull || this.role === "follower",
       register: (handle, subscriber) => this.handles.register(handle, subscriber),
       unregister: (handle, subscriber) => this.handles.unregister(handle, subscriber),

@@ -44,6 +44,7 @@ import { IdentityTable } from "./tables/identity-table.ts";
 import { KeepDeletedMark } from "./metadata/keep-deleted-mark.ts";
 import { LargeDocuments } from "./tables/large-documents.ts";
 import type { FolderLock } from "./startup/lock.ts";
+import { FollowedMark } from "./metadata/followed-mark.ts";
 import { LogMark } from "./metadata/log-mark.ts";
 import { convertRemovalNotes, removalKeyOf } from "./metadata/removal-marks.ts";
 import { LogTable } from "./tables/log-table.ts";
@@ -100,6 +101,7 @@ export class SqliteStore implements Store {
   readonly lineageMark: LogMark;
   readonly conflictsMark: LogMark;
   readonly filesMark: LogMark;
+  readonly followedMark: FollowedMark;
   readonly peerNames: PeerNamesRow;
   readonly refills: RefillMark;
   readonly neighbours: NeighbourRows;
@@ -156,6 +158,7 @@ export class SqliteStore implements Store {
     this.lineageMark = new LogMark(connection, "lineage_through");
     this.conflictsMark = new LogMark(connection, "conflicts_through");
     this.filesMark = new LogMark(connection, "files_through");
+    this.followedMark = new FollowedMark(connection);
     this.peerNames = new PeerNamesRow(connection);
     this.refills = new RefillMark(connection);
     this.neighbours = new NeighbourRows(connection);

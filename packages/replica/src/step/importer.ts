@@ -39,7 +39,7 @@ export interface ImporterParts {
   readonly copiesPolicy: CopiesPolicy;
   readonly processId: ProcessId;
   readonly joining: () => boolean;
-  readonly refusal: () => RoleRefusal | undefined;
+  readonly refusal: (name?: string) => RoleRefusal | undefined;
   readonly emit: (effect: Effect) => void;
   /** Schedules a task for after this batch's commit. */
   readonly later: (task: (now: number) => void) => void;
@@ -62,7 +62,7 @@ export class Importer {
 
   take(event: ImportState, now: number): void {
     const { isolation, joining, refusal } = this.#parts;
-    const refused = joining() ? JOINING : refusal();
+    const refused = joining() ? JOINING : refusal(event.by === "peer" ? undefined : event.name);
     if (refused !== undefined) return this.#fail(event, refused);
     let content: Content | undefined;
     try {

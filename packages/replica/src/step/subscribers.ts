@@ -37,6 +37,7 @@ import { AWAITS_REFILL, endWrittenOver, markWrittenOver, mayBeCopy, needsCopy } 
 import type { Interest } from "../presence/interest.ts";
 import type { ReplicaConfig } from "../config.ts";
 import type { Entry } from "../catalog/entry.ts";
+import { ANY_DOCUMENT } from "../roles.ts";
 import type { RoleRefusal } from "../roles.ts";
 import type { WorkQueue } from "../work/work-queue.ts";
 import { ReaderDeletions } from "./reader-deletions.ts";
@@ -378,7 +379,8 @@ export class Subscribers {
     this.#parts.checker.wake(now);
     for (const event of this.#held.takeReady(now)) this.#takeHeld(event, now);
     if (this.#ahead.size === 0) return;
-    if (this.#parts.refusal() === undefined) for (const id of this.#ahead.takeAll()) this.#readerWrote(id, now);
+    if (this.#parts.refusal(ANY_DOCUMENT) === undefined)
+      for (const id of this.#ahead.takeAll()) this.#readerWrote(id, now);
     for (const awaited of this.#ahead.takeDue(now)) {
       this.#parts.isolation.guard(awaited.name, now, () => this.#judgeReader(awaited, now));
     }
@@ -409,7 +411,7 @@ export class Subscribers {
   #readerWrote(id: SubscriberId, now: number): void {
     const name = this.nameOf(id);
     if (name === undefined) return;
-    const refusal = this.#parts.refusal();
+    const refusal = this.#parts.refusal(name);
     if (refusal !== undefined) return this.#evict(id, "read-only", refusal.code, refusal.detail);
     const stateVector = this.#parts.catalog.entry(name, now).lattice.encodeStateVector();
     this.#parts.emit({ type: "gap", subscriber: id, stateVector });
@@ -417,7 +419,7 @@ export class Subscribers {
 
   /** True when a follower will not stage this edit, because it is or may be a write. */
   #isRefused(edit: Edit, scanned: ScannedUpdate, entry: Entry, now: number): boolean {
-    const refusal = this.#parts.refusal(entry.name);
+    const refusal = this.#parts.refusal(edit.isRepeat === true ? undefined : entry.name);
     if (refusal === undefined) return false;
     const contribution = contributionOf(scanned);
     if (entry.lattice.covers(contribution)) return false;

@@ -4,6 +4,7 @@
  */
 import {
   DELETED_STATE_WAIT_MS,
+  DEMOTION_SEARCH_MS,
   DISK_STALL_MS,
   EARLY_REQUEST_MS,
   LATE_REQUEST_MS,
@@ -24,6 +25,7 @@ export interface ArchiveDelays {
 export interface Delays {
   readonly archive: ArchiveDelays;
   readonly deletedStateWaitMs: number;
+  readonly demotionSearchMs: number;
   /** The pause before each part of the check of the database file. */
   readonly fileCheckPauseMs: number;
   readonly diskStallMs: number;
@@ -40,6 +42,7 @@ export const DELAYS_OPTION: unique symbol = Symbol("delays");
 export const DEFAULT_DELAYS: Delays = {
   archive: { turnMs: 1_000, ownMs: 3_000, othersMs: 7_000, othersYoungestMs: 5_000 },
   deletedStateWaitMs: DELETED_STATE_WAIT_MS,
+  demotionSearchMs: DEMOTION_SEARCH_MS,
   fileCheckPauseMs: 60_000,
   diskStallMs: DISK_STALL_MS,
   earlyRequestMs: EARLY_REQUEST_MS,

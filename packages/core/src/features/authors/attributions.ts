@@ -46,19 +46,23 @@ export function ledgerName(name: string, incarnation: Incarnation): string {
 }
 
 /**
- * Adds the attributions that follow from a log row. Only the peer that authenticated a user makes attributions for
- * them.
+ * Adds the attributions that follow from a log row. The peer that authenticated a user makes the attributions for them.
+ * A promoted follower makes them in its place, with the source `broadcast`.
  */
 export function addAttributionsOf(
   { incarnation, arrivedMs, segments = [], deletedBy }: LogRow,
   attributions: Attribution[],
+  wanted: "local" | "broadcast" = "local",
 ): void {
   const [minute, scope] = [Math.floor(arrivedMs / MINUTE_MS), String(incarnation)];
-  if (deletedBy !== undefined) attributions.push({ client: 0, from: 0, to: 1, minute, user: deletedBy, scope });
+  if (deletedBy !== undefined && wanted === "local")
+    attributions.push({ client: 0, from: 0, to: 1, minute, user: deletedBy, scope });
   for (const { source, principal: user, update } of segments) {
-    if (source !== "local" || user === "") continue;
+    if (source !== wanted || user === "") continue;
     const scanned = scanUpdate(update, MERGED_LIMITS);
     const authored = authoredSections(scanned);
+    // A broadcast may repeat other users' content, which its writer had and this peer lacked.
+    if (source === "broadcast" && authored.length > 1) continue;
     // Other peers can name the user of an edit that has only markers and containers by nothing else.
     for (const { client, start, end } of authored.length > 0 ? authored : scanned.sections)
       attributions.push({ client, from: start, to: end, minute, user, scope });

@@ -118,6 +118,19 @@ export class AuthorRecorder {
     this.#running = undefined;
   }
 
+  /**
+   * Records the authors that a former writer has named in these rows, unless the ledgers have them. Resolves to false if
+   * that must be repeated.
+   */
+  async recordInherited(after: ArrivalSequence, end: ArrivalSequence): Promise<boolean> {
+    for (let position = after; position < end && this.#isRecording();) {
+      const { gathered, through } = await this.#gather(position, end, "broadcast");
+      if (!(await this.#writeAll(await this.#withoutRecorded(gathered)))) return false;
+      position = through;
+    }
+    return !this.#isStopped;
+  }
+
   /** Starts the next batch shortly, even if users keep typing. */
   flushSoon(): void {
     if (this.#isRecording()) this.#nextBatch.within(IDLE_MS);
@@ -182,17 +195,27 @@ export class AuthorRecorder {
     if (!this.#isRecording()) return;
     for (const end = store.lastSequence(); this.#through < end;) {
       const isRepeat = this.#through < this.#repeatsThrough;
-      const { gathered: all, through } = await this.#gather(isRepeat ? this.#repeatsThrough : end);
+      const { gathered: all, through } = await this.#gather(
+        this.#through,
+        isRepeat ? this.#repeatsThrough : end,
+        "local",
+      );
       const gathered = isRepeat ? await this.#withoutRecorded(all) : all;
       if (gathered.length > 0) this.#batches++;
-      for (let at = 0; at < gathered.length && !this.#isStopped; at += LEDGERS_AT_ONCE) {
-        const done = await Promise.all(gathered.slice(at, at + LEDGERS_AT_ONCE).map((one) => this.write(one)));
-        if (done.includes("postponed")) return this.#schedule();
-      }
+      if (!(await this.#writeAll(gathered))) return this.#schedule();
       if (this.#isStopped) return;
       this.#through = through;
       void this.#storePosition(gathered);
     }
+  }
+
+  /** Resolves to false if some had to be postponed. */
+  async #writeAll(gathered: readonly Gathered[]): Promise<boolean> {
+    for (let at = 0; at < gathered.length && !this.#isStopped; at += LEDGERS_AT_ONCE) {
+      const done = await Promise.all(gathered.slice(at, at + LEDGERS_AT_ONCE).map((one) => this.write(one)));
+      if (done.includes("postponed")) return false;
+    }
+    return true;
   }
 
   /** The position waits for the pruning that a batch has made due, so that a restart finds that work again. */
@@ -207,9 +230,13 @@ export class AuthorRecorder {
     }
   }
 
-  async #gather(end: ArrivalSequence): Promise<{ gathered: Gathered[]; through: ArrivalSequence }> {
+  async #gather(
+    after: ArrivalSequence,
+    end: ArrivalSequence,
+    source: "local" | "broadcast",
+  ): Promise<{ gathered: Gathered[]; through: ArrivalSequence }> {
     const byDocument = new Map<number, Gathered>();
-    let through = this.#through;
+    let through = after;
     let count = 0;
     for (let turnAt = performance.now(); through < end && count < BATCH_ATTRIBUTIONS_MAX && !this.#isStopped;) {
       // Reading during a disk sync would block the event loop.
@@ -223,7 +250,7 @@ export class AuthorRecorder {
         const attributions =
           known !== undefined && eraOf(known.incarnation) === eraOf(incarnation) ? known.attributions : [];
         const before = attributions.length;
-        addAttributionsOf(row, attributions);
+        addAttributionsOf(row, attributions, source);
         count += attributions.length - before;
         if (before === 0 && attributions.length > 0) byDocument.set(document, { name, incarnation, attributions });
       }

@@ -33,10 +33,12 @@ import { restoreClosedRival, restoreRival } from "./restore-rivals.ts";
 import type { RivalRestore } from "./restore-rivals.ts";
 import { conflictNotFound } from "./visibility.ts";
 import { revive } from "./revive.ts";
+import { searchInherited } from "./search-inherited.ts";
 import { search } from "./search.ts";
 
 export const TASKS = {
   search: snapshotTask(search),
+  searchInherited: snapshotTask(searchInherited),
   list: snapshotTask(listOpen),
   recordCreation: snapshotTask(recordCreation),
   prepareRestore: snapshotTask(prepareRestore),

@@ -28,6 +28,13 @@ export const SEARCH_PAUSE_MAX_MS = 10_000;
 /** The longest pause before a search that keeps failing is tried again. */
 export const SEARCH_RETRY_MAX_MS = 600_000;
 
+/** The end of a promoted follower's log in which its writer may not have recorded even the simplest conflicts. */
+export const INHERITED_RECENT_MS = 60_000;
+/** The documents that a promoted follower searches. Those that have changed last are chosen. */
+export const INHERITED_DOCUMENTS_MAX = 50_000;
+/** The log rows in which it looks for them. */
+export const INHERITED_ROWS_MAX = 1_000_000;
+
 /** Log rows that are checked on the event loop, instead of being searched in the worker thread. */
 export const CHECK_ROWS_MAX = 256;
 /** The size of those rows. Checking them takes about two milliseconds. */

@@ -13,7 +13,6 @@ import type {
 } from "../../api/conflicts.ts";
 import type { FileInfo } from "../../api/files.ts";
 import type { RevertOptions, RevertResult } from "../../api/history.ts";
-import type { AuthorRecorder } from "../authors/author-recorder.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import { keptRecord } from "../../companions/records.ts";
 import { isVersionId } from "../../companions/stored-version.ts";
@@ -48,7 +47,6 @@ export interface PeerConflictsParts extends SearcherParts, IndexParts, TrailingF
   readonly replica: Pick<Replica, "status" | "sites">;
   readonly clock: () => number;
   readonly names: ServedNames;
-  readonly recorder: AuthorRecorder;
   readonly versions: PeerVersions;
   readonly committed: () => Promise<void>;
   /** Lets the work on a large document take turns with other large work. */
@@ -74,7 +72,7 @@ export class PeerConflicts {
     this.#parts = parts;
     const run = parts.tasks.of<typeof TASKS>("conflicts");
     this.#run = (task, name, ...args) =>
-      task === "search" || task.endsWith("Restore")
+      task.startsWith("search") || task.endsWith("Restore")
         ? parts.inTurn(name, () => run(task, name, ...args))
         : run(task, name, ...args);
     this.#listings = new ListingCache(parts.store, (name) =>
@@ -90,6 +88,21 @@ export class PeerConflicts {
   /** The open conflicts of all documents. */
   get total(): number {
     return this.#index.total;
+  }
+
+  /** Whether no search is due. */
+  get areSearched(): boolean {
+    return this.#searcher.isDone;
+  }
+
+  /** Attempts all work that is due and may have to write. Never rejects: work that fails stays due. */
+  async finish(): Promise<void> {
+    await Promise.all([this.#searcher.finish(() => true), this.#trailing.due.finish(() => true)]);
+  }
+
+  /** Call it just before a writer stores the follower's role. */
+  noteDemotion(): void {
+    this.#searcher.noteDemotion();
   }
 
   observe(fact: Fact): void {
@@ -377,7 +390,7 @@ export class PeerConflicts {
 
   async #settle(names: Parameters<ConflictIndex["due"]["finish"]>[0]): Promise<void> {
     await this.#parts.committed();
-    await this.#searcher.due.finish(names);
+    await this.#searcher.finish(names);
     await this.#index.due.finish(names);
   }
 

@@ -12,6 +12,14 @@ export interface StoredRow extends Row {
   readonly sequence: ArrivalSequence;
 }
 
+/** Which rows count as the edits of connected editors. */
+export interface Liveness {
+  /** Later local edits have come from connected editors. */
+  readonly liveAfter: ArrivalSequence;
+  /** The rows that arrived before this time count too, because another writer has examined them. */
+  readonly liveBeforeMs?: number;
+}
+
 /** The former names of a document whose logs are read to describe a conflict. */
 const FORMER_NAMES_MAX = 8;
 
@@ -20,7 +28,7 @@ export function readLog(
   store: Store,
   { name, incarnation }: NamedIncarnation,
   through: ArrivalSequence,
-  liveAfter: ArrivalSequence = Number.POSITIVE_INFINITY,
+  { liveAfter, liveBeforeMs = 0 }: Liveness = { liveAfter: Number.POSITIVE_INFINITY },
 ): { readonly snapshot: Uint8Array[]; readonly rows: StoredRow[] } {
   const id = store.readDocument(name)?.id ?? 0;
   const read = (kind: SnapshotRow["kind"]): SnapshotRow | undefined => {
@@ -35,7 +43,7 @@ export function readLog(
   // An editor joins the texts that two sites have typed into one empty paragraph. No user watches that edit.
   let repairedMs = Number.NEGATIVE_INFINITY;
   for (const { sequence, arrivedMs, segments = [] } of readRows(store, { id, incarnation }, start?.sequence ?? 0)) {
-    const isLive = sequence > liveAfter && arrivedMs > repairedMs + ONLINE_MS;
+    const isLive = (sequence > liveAfter || arrivedMs < liveBeforeMs) && arrivedMs > repairedMs + ONLINE_MS;
     if (segments.some(({ source }) => source === "repair")) repairedMs = arrivedMs;
     rows.push({ name, sequence, arrivedMs, segments, isLive });
   }

@@ -11,8 +11,8 @@ import { recordWrite } from "./record-write.ts";
 
 export interface JoinedCreation {
   readonly incarnation: number;
-  /** The Yjs client ids of the joined edits. */
-  readonly clients: readonly number[];
+  /** The Yjs client ids of the joined edits. By default, all that the update has. */
+  readonly clients?: readonly number[];
 }
 
 /** It records nothing if other content has begun the document, and nothing twice. Errors: those of `recordWrite`. */
@@ -26,7 +26,7 @@ export function recordCreation(
   const update = row && store.readLog(row.id, incarnation, 0, 1)[0]?.segments?.[0]?.update;
   if (update === undefined) return [];
   const { from } = Y.parseUpdateMeta(update);
-  if (clients.filter((client) => from.get(client) === 0).length < 2) return [];
+  if ((clients ?? [...from.keys()]).filter((client) => from.get(client) === 0).length < 2) return [];
   const doc = new Y.Doc({ guid: "", gc: false });
   Y.applyUpdate(doc, update);
   const hidden = difference(Y.snapshot(doc).ds, union(Y.decodeUpdate(update).ds));

@@ -8,6 +8,7 @@ import type { OutlineData } from "@yarrow/content";
 import {
   ONLINE_MS,
   Replay,
+  decodeFinding,
   deletionOf,
   describeHidden,
   describeRivals,
@@ -27,21 +28,23 @@ import type { ArrivalSequence } from "@yarrow/replica";
 import * as Y from "yjs";
 import { performance } from "../../base/time/performance.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
+import { incarnationOf } from "../../documents/reader.ts";
 import type { StateWrite } from "../../documents/writer.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
+import { LineageReader } from "../lineage/destinations.ts";
+import { ownIdentity } from "../lineage/identity.ts";
 import { keepLateTyping } from "./late-typing.ts";
 import { readRecorded, resolve } from "./open-conflicts.ts";
+import type { Recorded } from "./open-conflicts.ts";
 import { readLog, readWholeLog } from "./read-log.ts";
-import type { StoredRow } from "./read-log.ts";
+import type { Liveness, StoredRow } from "./read-log.ts";
 import { encodeWithin, record } from "./record.ts";
 import type { Recording, Rules } from "./record.ts";
 import { copiesToRemove } from "./remove-copies.ts";
 import type { Copies } from "./remove-copies.ts";
 
-export interface SearchOptions extends Rules {
+export interface SearchOptions extends Rules, Liveness {
   readonly after: ArrivalSequence;
-  /** Later local edits have come from connected editors. */
-  readonly liveAfter: ArrivalSequence;
   /** The states that devices have made the new edits on. */
   readonly bases: readonly Uint8Array[];
 }
@@ -65,7 +68,7 @@ interface FirstPass {
   readonly hidden: Hidden[];
   readonly hasRivals: boolean;
   /** Undefined if nothing that was found can be a conflict. */
-  readonly recorded?: { readonly known: ReturnType<typeof readRecorded>; readonly outdated: IdSet };
+  readonly recorded?: { readonly known: Recorded; readonly outdated: IdSet };
 }
 
 export function search(store: SqliteStore, name: string, options: SearchOptions): Searched {
@@ -167,9 +170,9 @@ function findHidden(
   store: SqliteStore,
   place: NamedIncarnation,
   start: ArrivalSequence,
-  { after, liveAfter, schema }: SearchOptions,
+  { after, schema, ...liveness }: SearchOptions,
 ): FirstPass {
-  const { snapshot, rows } = readLog(store, place, start, liveAfter);
+  const { snapshot, rows } = readLog(store, place, start, liveness);
   const earlier = rows.filter(({ sequence }) => sequence <= start).flatMap(({ segments }) => segments);
   const replay = new Replay([...snapshot, ...earlier.map(({ update }) => update)], schema);
   const isNew = (row: Row): boolean => (row as StoredRow).sequence > after;
@@ -179,9 +182,23 @@ function findHidden(
     replay.rivals.find(isNew).some(({ wasOnline }) => !wasOnline) || replay.rivals.twins(isNew).length > 0;
   const found = { outline: outlineOf(replay.doc), hidden, hasRivals };
   if (!hasRivals && hidden.every(({ wasOnline }) => wasOnline)) return found;
-  const known = readRecorded(store, place.name);
-  const outdated = idsOf(known.findings.filter((one) => isOutdated(replay.doc, one)).flatMap(({ pieces }) => pieces));
+  const known = readKnown(store, place);
+  const own = known.ledgers.flatMap(({ findings }) => findings.map(decodeFinding));
+  const outdated = idsOf(own.filter((one) => isOutdated(replay.doc, one)).flatMap(({ pieces }) => pieces));
   return { ...found, recorded: { known, outdated } };
+}
+
+/** A rename moves the ledger's entries, so the old name alone would not show what is recorded or resolved. */
+function readKnown(store: SqliteStore, place: NamedIncarnation): Recorded {
+  const own = readRecorded(store, place.name);
+  if (incarnationOf(store, place.name) === place.incarnation) return own;
+  const { found } = new LineageReader(store).following(ownIdentity(store, place)).destinationsOf(place);
+  const all = [own, ...found.filter(({ name }) => name !== place.name).map(({ name }) => readRecorded(store, name))];
+  return {
+    ledgers: own.ledgers,
+    findings: all.flatMap(({ findings }) => findings),
+    resolved: union(...all.map(({ resolved }) => resolved)),
+  };
 }
 
 function withoutTwins(rivalry: Rivalry, twins: IdSet): Rivalry {

@@ -15,12 +15,15 @@ import type { ArrivalSequence, DocumentRow, Fact, LogRow } from "@yarrow/replica
 import { Cache } from "../../base/caches/cache.ts";
 import { performance } from "../../base/time/performance.ts";
 import type { Writer } from "../../documents/writer.ts";
-import type { Change, DueNames, Handler, NameQueue, Work } from "../../engine/name-queue.ts";
+import type { Change, DueNames, Handler, Work } from "../../engine/name-queue.ts";
 import type { RunTask } from "../../engine/tasks.ts";
 import type { LogMark } from "../../store/metadata/log-mark.ts";
+import type { Inherited } from "../../store/metadata/followed-mark.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import type { ConflictIndex } from "./conflict-index.ts";
 import type { TASKS } from "./conflict-tasks.ts";
+import { Inheritance } from "./inheritance.ts";
+import type { InheritanceParts } from "./inheritance.ts";
 import {
   CHECK_BYTES_MAX,
   CHECK_ROWS_MAX,
@@ -37,16 +40,14 @@ import {
   SEARCH_PAUSE_MIN_MS,
   SEARCH_RETRY_MAX_MS,
 } from "./limits.ts";
+import type { Findings } from "./search-inherited.ts";
 import type { Searched } from "./search.ts";
 import { WriteBases } from "./write-bases.ts";
 
-export interface SearcherParts {
-  readonly store: SqliteStore;
+export interface SearcherParts extends InheritanceParts {
   readonly writer: Writer;
-  readonly queue: NameQueue;
   readonly editorSchema: string | undefined;
   readonly ignoreConflicts: readonly string[];
-  readonly isFollower: () => boolean;
   /** Merges what it can of the hidden content in the types with these encoded ids. Resolves to whether it has written anything. */
   readonly carry: (name: string, ids: string) => Promise<boolean>;
 }
@@ -55,6 +56,7 @@ type Index = Pick<ConflictIndex, "hasLedger" | "noteFound">;
 
 /** After this many merges of late typing in a row, the other documents get their turn. */
 const MERGES_PER_TURN = 4;
+const MAY_BE_HIDDEN = "a concurrent edit may have hidden them";
 
 /** What the last search of a document has left. */
 interface Examined {
@@ -81,10 +83,12 @@ export class Searcher implements Handler {
   readonly #parts: SearcherParts;
   readonly #run: RunTask<typeof TASKS>;
   readonly #index: Index;
+  readonly #inheritance: Inheritance;
   readonly #examined: Cache<string, Examined>;
   /** When each document with hidden content was last examined. Check 2 needs it, so other spaces must not evict it. */
   readonly #withHidden = new Cache<string, number>({ sizeMax: HIDDEN_NAMES_MAX });
   readonly #failed = new Set<string>();
+  readonly #failedInherited = new Set<string>();
   /** The documents with a proven change in the commit that is being announced. */
   readonly #proven = new Set<string>();
   /** The log does not say how an edit came. Local rows after both positions are from connected editors. */
@@ -100,6 +104,7 @@ export class Searcher implements Handler {
     this.mark = parts.store.conflictsMark;
     this.#unknownThrough = parts.store.lastSequence();
     this.due = parts.queue.register("conflicts", this);
+    this.#inheritance = new Inheritance(parts, (...search) => this.#searchInherited(...search));
   }
 
   /** The edits of an outage arrive in one piece, and users see doubled elements until they have been searched. */
@@ -109,7 +114,21 @@ export class Searcher implements Handler {
 
   /** The documents that may have unrecorded conflicts, because their latest search has failed or was not stored. */
   get failed(): ReadonlySet<string> {
-    return this.#failed;
+    return this.#failedInherited.size === 0 ? this.#failed : new Set([...this.#failed, ...this.#failedInherited]);
+  }
+
+  get isDone(): boolean {
+    return this.due.size() === 0 && this.#inheritance.isDone;
+  }
+
+  /** Attempts the searches that are due for these names, including those after a promotion. Never rejects. */
+  async finish(names: Parameters<DueNames["finish"]>[0]): Promise<void> {
+    await Promise.all([this.due.finish(names), this.#inheritance.finish(names)]);
+  }
+
+  /** See {@link Inheritance.noteDemotion}. */
+  noteDemotion(): void {
+    this.#inheritance.noteDemotion();
   }
 
   observe(fact: Fact): void {
@@ -125,9 +144,11 @@ export class Searcher implements Handler {
     }
   }
 
-  dueAfter({ name, kind }: Change): string[] {
+  dueAfter({ name, kind, replayed = Infinity }: Change): string[] {
     const isDue = kind === "merged" ? !isReservedName(name) : kind === "written" && this.#isDueAfterCommit(name);
-    return isDue && !this.#parts.isFollower() ? [name] : [];
+    // A demoted writer keeps the searches that it has left, until another writer has recorded their conflicts.
+    const isOwn = !this.#parts.isFollower() || replayed <= (this.#inheritance.followsAfter ?? 0);
+    return isDue && isOwn ? [name] : [];
   }
 
   /** Only this peer knows the bases of its own writes. The edits of two other peers also meet at each of those. */
@@ -147,7 +168,7 @@ export class Searcher implements Handler {
 
   handle(name: string, work: Work): Promise<boolean> {
     return this.#examine(name, work).catch((error: unknown) => {
-      if ((error as { code?: unknown }).code !== "YARROW_FOLLOWER") this.#failed.add(name);
+      if (codeOf(error) !== "YARROW_FOLLOWER") this.#failed.add(name);
       throw error;
     });
   }
@@ -169,29 +190,53 @@ export class Searcher implements Handler {
   }
 
   async #examine(name: string, work: Work): Promise<boolean> {
-    const { store, writer, carry } = this.#parts;
+    const { store, isFollower } = this.#parts;
+    const carry = async (ids: string): Promise<boolean> => !isFollower() && this.#parts.carry(name, ids);
     await store.syncs.synced();
     const last = this.#examined.peek(name);
     if (last !== undefined && this.#passes(name, last, work.after)) return true;
     work.retryMs = work.isAwaited ? 0 : (last?.nextAtMs ?? 0) - performance.now();
     if (work.retryMs > 0) return false;
-    work.atRisk = "a concurrent edit may have hidden them";
+    work.atRisk = MAY_BE_HIDDEN;
     let searched = await this.#search(name, work);
     // More typing can arrive between a merge and the search that follows it.
-    for (let merges = 1; searched.open !== undefined && (await carry(name, searched.open)); merges++) {
+    for (let merges = 1; searched.open !== undefined && (await carry(searched.open)); merges++) {
       if (merges === MERGES_PER_TURN) return false;
       searched = await this.#search(name, work);
     }
-    const { writes, removal, waitMs, through } = searched;
+    const isRecorded = await this.#record(name, searched, work);
+    if (searched.open !== undefined) this.#noteOffline(name);
+    const examined = this.#examined.peek(name);
+    if (isRecorded && examined !== undefined) examined.through = searched.through;
+    return isRecorded;
+  }
+
+  async #searchInherited(name: string, inherited: Inherited, work: Work): Promise<boolean> {
+    const { editorSchema: schema, ignoreConflicts: ignored } = this.#parts;
+    const startedMs = performance.now();
+    work.atRisk = MAY_BE_HIDDEN;
+    try {
+      const found = await this.#run("searchInherited", name, inherited, { schema, ignored });
+      this.#failedInherited.delete(name);
+      const isRecorded = await this.#record(name, found, work);
+      // Until the index knows the ledger, typing next to the hidden content would cause no search.
+      if (found.writes.length > 0) this.due.add(name, found.through);
+      return isRecorded;
+    } catch (error) {
+      if (codeOf(error) === "YARROW_FOLLOWER") throw error;
+      this.#failedInherited.add(name);
+      work.retryMs = pauseAfterFailure(error, work, startedMs);
+      throw error;
+    }
+  }
+
+  /** Resolves to false if the findings must wait for space. */
+  async #record(name: string, { writes, removal, waitMs }: Findings, work: Work): Promise<boolean> {
+    const { writer } = this.#parts;
     await Promise.all(writes.map((write) => writer.merge(write, { by: "peer", copies: 0 }, name)));
     if (writes.length > 0) this.#index.noteFound(name);
     if (removal !== undefined) await writer.merge(removal, { by: "peer", copies: 0 });
-    if (searched.open !== undefined) this.#noteOffline(name);
-    if (waitMs === undefined) {
-      const examined = this.#examined.peek(name);
-      if (examined !== undefined) examined.through = through;
-      return true;
-    }
+    if (waitMs === undefined) return true;
     work.atRisk = "the document has reached the limit for conflicts; restore or dismiss some";
     work.retryMs = waitMs;
     return false;
@@ -219,9 +264,7 @@ export class Searcher implements Handler {
       this.#failed.delete(name);
       return searched;
     } catch (error) {
-      const waitsForUser = (error as { code?: unknown }).code === "YARROW_VERSION_LIMIT";
-      const backoffMs = waitsForUser ? 0 : Math.min(SEARCH_RETRY_MAX_MS, work.ageMs / 4);
-      work.retryMs = Math.max(backoffMs, pauseAfter(performance.now() - startedMs));
+      work.retryMs = pauseAfterFailure(error, work, startedMs);
       throw error;
     }
   }
@@ -310,6 +353,16 @@ function* rowsToCheck(
     yield next;
     position = next.sequence;
   }
+}
+
+function pauseAfterFailure(error: unknown, { ageMs }: Work, startedMs: number): number {
+  const waitsForUser = codeOf(error) === "YARROW_VERSION_LIMIT";
+  const backoffMs = waitsForUser ? 0 : Math.min(SEARCH_RETRY_MAX_MS, ageMs / 4);
+  return Math.max(backoffMs, pauseAfter(performance.now() - startedMs));
+}
+
+function codeOf(error: unknown): unknown {
+  return (error as { code?: unknown }).code;
 }
 
 function pauseAfter(durationMs: number): number {

@@ -9,7 +9,7 @@ import { ledgerRecord } from "../../companions/conflict-ledger.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import { hashId, homeKeyOf, listHomes, listUploads, uploadPathOf } from "../../companions/stored-file.ts";
 import type { FilesCopy } from "../../documents/copy.ts";
-import type { Change, Handler, NameQueue } from "../../engine/name-queue.ts";
+import type { Change, DueNames, Handler, NameQueue } from "../../engine/name-queue.ts";
 import type { RunTask } from "../../engine/tasks.ts";
 import type { LogMark } from "../../store/metadata/log-mark.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
@@ -30,6 +30,7 @@ export class TrailingFiles implements Handler {
   readonly mark: LogMark;
   /** Releases that stored no position left no receipts either. */
   readonly skipsPast = true;
+  readonly due: DueNames;
   readonly #parts: TrailingFilesParts;
   readonly #run: RunTask<typeof TASKS>;
   readonly #restoring: string[] = [];
@@ -38,7 +39,7 @@ export class TrailingFiles implements Handler {
     this.#parts = parts;
     this.#run = run;
     this.mark = parts.store.filesMark;
-    parts.queue.register("conflicts", this);
+    this.due = parts.queue.register("conflicts", this);
   }
 
   /** A file that arrives during the restore waits for its receipt and its edit. */

@@ -62,7 +62,7 @@ export class LateEdits {
         .run(name, 0, () => this.#run("carry", name, removal))
         .catch(() => this.#removals.delete(removal));
       if (carried === undefined) return false;
-      const outcome = carried.edit && (await document.submit(carried.edit, { by, copies: 0 }));
+      const outcome = carried.edit && (await document.submit({ ...carried.edit, isRepeat: true }, { by, copies: 0 }));
       if (outcome?.state === "moved") return false;
       await Promise.all(carried.resolution.map((write) => this.#writer.merge(write, { by: "peer", copies: 0 }, name)));
       return true;
