@@ -22,8 +22,8 @@ export interface Backend {
   readonly sessions: UpgradeTargets["sessionSockets"];
   /** Undefined without spaces. */
   readonly router: ClientRouter | undefined;
-  /** Whether the disk is stalled. Undefined with spaces, each of which answers for itself. */
-  readonly isStalled?: () => boolean;
+  /** Why a stalled or full disk keeps clients out, if it does. Absent with spaces, each of which answers for itself. */
+  readonly diskRefusal?: () => string | undefined;
   readonly linkTargets: UpgradeTargets["linkTargets"];
   /** The HTTP API for applications. */
   readonly api: (space: string | undefined) => Api;

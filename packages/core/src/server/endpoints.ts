@@ -112,7 +112,7 @@ export class Endpoints {
       router,
       hasSpaces: router !== undefined,
       notReady: backend.notReady,
-      isStalled: backend.isStalled,
+      diskRefusal: backend.diskRefusal,
       writers: (space) => describeWriters(backend.writers(space)),
       // Without authentication, the port lets a client open a document by name, but not list all documents.
       respond: authentication === undefined ? undefined : (request, response) => this.#serve(own, request, response),

@@ -28,6 +28,8 @@ export interface Hosting {
   readonly counters: Counters;
   /** The problems of the process itself, without those of any space. */
   readonly problems: () => readonly Problem[];
+  /** Whether that is true of any of the host's peers; see {@link PeerBackend.lacksSpace}. */
+  readonly lacksSpace: () => boolean;
   readonly authentication: Authentication | undefined;
   /** Returns an id that is unique among the subscribers of all peers of the host. */
   readonly nextSubscriber: () => SubscriberId;
@@ -46,6 +48,9 @@ export interface PeerBackend extends Backend {
   readonly peer: Peer;
   readonly sources: Sources;
   readonly sessions: SessionSockets;
+  readonly diskRefusal: () => string | undefined;
+  /** See `FullDiskFailover.lacksSpace`. */
+  readonly lacksSpace: () => boolean;
   /** Whether a document with this name has ever existed. */
   readonly isKnown: (name: string) => boolean;
   /** The first existing document with this prefix, even a hidden one. */

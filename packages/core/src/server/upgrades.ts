@@ -33,7 +33,7 @@ import {
   CLOSE_GOING_AWAY,
   CLOSE_NAME_INVALID,
   Denials,
-  STALLED,
+  refusalByDisk,
 } from "../sessions/rejections.ts";
 import type { Denial, Refusal } from "../sessions/rejections.ts";
 import type { TransferGiver } from "../database-transfer/giver.ts";
@@ -50,6 +50,7 @@ import { SessionWebSocket } from "../sessions/session-web-socket.ts";
 import { FirstFrames } from "../sessions/first-frame.ts";
 import type { SharedConnection, SharedConnectionParts, Transport } from "../sessions/shared-connection.ts";
 import { SharedConnections } from "../sessions/shared-connections.ts";
+import { DISK_STALLED } from "../store/durability/disk-stall.ts";
 import type { SessionSockets } from "../sessions/session-sockets.ts";
 
 /** The parts of a peer that admit links and take them over. */
@@ -78,8 +79,8 @@ export interface UpgradeTargets {
   readonly linkTargets: (request: IncomingMessage, via: Endpoint) => LinkTargets | string | undefined;
   /** Undefined without spaces. */
   readonly router?: ClientRouter | undefined;
-  /** Whether the peer's disk is stalled. With spaces, the router refuses their documents instead. */
-  readonly isStalled?: (() => boolean) | undefined;
+  /** Why the peer's disk keeps clients out, if it does. With spaces, the router refuses their documents instead. */
+  readonly diskRefusal?: (() => string | undefined) | undefined;
   /** Returns why a client is rejected before authentication, or undefined. */
   readonly clientRefusal: (request: IncomingMessage, endpoint: IncomingEndpoint) => string | undefined;
   /** Returns the client's address. */
@@ -209,8 +210,9 @@ export class Upgrades {
     const error = via.clientRefusal ?? targets.clientRefusal(request, via.endpoint);
     if (error !== undefined)
       return answerPlainly(request, socket, (_asked, response) => answerJson(response, 403, { error }));
+    const diskRefusal = targets.diskRefusal?.();
     // An HTTP error makes a provider back off, whereas it reconnects at once after a close code.
-    if (targets.isStalled?.()) return refuseForNow(request, socket, STALLED.reason);
+    if (diskRefusal !== undefined) return refuseForNow(request, socket, diskRefusal);
     if (via.isCrowded(socket)) return refuseForNow(request, socket, "too many files are open");
     if (!this.#limit.admits(targets.sessionSockets.size + this.#asking.size))
       return refuseForNow(request, socket, "too many sessions");
@@ -260,7 +262,7 @@ export class Upgrades {
     const { refusal, reply } = verdict;
     if (this.#targets === undefined) return refuseForNow(request, socket, "the peer is stopping");
     if (refusal !== undefined) return refuseLink(request, socket, refusal);
-    if (targets.isStalled?.()) return refuseForNow(request, socket, STALLED.reason);
+    if (targets.isStalled?.()) return refuseForNow(request, socket, DISK_STALLED);
     if (targets.needsPeerTls?.(socket, via.endpoint) === true) return demandTls(request, socket);
     const transfer = readRequest(request);
     const asked = transfer && { request: transfer, upgrade: request, verdict };
@@ -391,7 +393,7 @@ function locate(request: AskingRequest, via: Place, { router }: UpgradeTargets):
 }
 
 function refusalOf(name: string, space: string | undefined, targets: UpgradeTargets): Refusal | undefined {
-  return targets.isStalled?.() ? STALLED : targets.router?.refusal(name, space);
+  return refusalByDisk(targets.diskRefusal?.()) ?? targets.router?.refusal(name, space);
 }
 
 function denialOf({ because, reason }: Refused, { request, name, address }: PendingClient): Denial {

@@ -10,7 +10,6 @@ import type { IncomingMessage } from "node:http";
 import type { WebSocket } from "ws";
 import { Cache } from "../base/caches/cache.ts";
 import { truncateReason } from "../base/network/web-sockets.ts";
-import { DISK_STALLED } from "../store/durability/disk-stall.ts";
 
 export const CLOSE_GOING_AWAY = 1012;
 export const CLOSE_TRY_LATER = 1013;
@@ -43,10 +42,14 @@ export interface Refusal {
   /** A WebSocket close code. */
   readonly code: number;
   readonly reason: string;
+  /** The peer hosts the document, and only its disk keeps it from serving it. */
+  readonly isByDisk?: true;
 }
 
 /** The refusal of a new session by a peer that cannot save. */
-export const STALLED: Refusal = { code: CLOSE_TRY_LATER, reason: DISK_STALLED };
+export function refusalByDisk(reason: string | undefined): Refusal | undefined {
+  return reason === undefined ? undefined : { code: CLOSE_TRY_LATER, reason, isByDisk: true };
+}
 
 export interface Denial extends Refusal {
   /**

@@ -34,14 +34,7 @@ import {
   UNREAD_BYTES_MAX,
   UNREAD_REFUSALS_MAX,
 } from "./connection-limits.ts";
-import {
-  CLOSE_DENIED,
-  CLOSE_EXPIRED,
-  CLOSE_GOING_AWAY,
-  CLOSE_NAME_INVALID,
-  CLOSE_TRY_LATER,
-  STALLED,
-} from "./rejections.ts";
+import { CLOSE_DENIED, CLOSE_EXPIRED, CLOSE_GOING_AWAY, CLOSE_NAME_INVALID, CLOSE_TRY_LATER } from "./rejections.ts";
 import type { Refusal } from "./rejections.ts";
 import type { SessionSockets } from "./session-sockets.ts";
 import { withToken } from "./with-token.ts";
@@ -221,7 +214,7 @@ export class SharedConnection {
     const { authentication, sessions, address, hasRoom } = this.#parts;
     const refusal = this.#parts.refusal(name);
     if (refusal !== undefined) {
-      const isOtherSpace = refusal !== STALLED && spaceOf(name) !== spaceOf(this.#parts.name);
+      const isOtherSpace = refusal.isByDisk !== true && spaceOf(name) !== spaceOf(this.#parts.name);
       return this.#refuse(id, isOtherSpace ? CLOSE_OTHER_SPACE : refusal.code, refusal.reason);
     }
     const overLimit = hasRoom() ? grant && authentication?.users.refuseSession(grant, name) : "too many sessions";

@@ -30,7 +30,6 @@ import { PeerListeners } from "../engine/peer-listeners.ts";
 import { formatKey } from "../members/credentials.ts";
 import type { PeerCredentials } from "../members/credentials.ts";
 import type { Backend } from "../server/backend.ts";
-import { DISK_STALLED } from "../store/durability/disk-stall.ts";
 import { EarlyRequests } from "../server/early-requests.ts";
 import { ProcessFrontend } from "../server/frontend.ts";
 import type { FrontendParts } from "../server/frontend.ts";
@@ -61,6 +60,7 @@ export interface HostParts extends FrontendParts {
     /** Defined if the key is not that of the data folder. */
     readonly key: unknown;
     readonly catchUp: boolean;
+    readonly failoverWhenFull: boolean;
     readonly ephemeral: object | undefined;
     readonly databaseTransfer: boolean;
     readonly delays: Delays;
@@ -173,8 +173,8 @@ export class Host {
     const { options, credentials } = this.#parts;
     const { peerId, role, url } = this;
     const reason = this.#isStarting ? undefined : this.readiness.notReady(undefined, undefined);
-    // As without spaces, a stalled disk appears as a problem and not as a state.
-    const serving = reason === undefined || reason === DISK_STALLED ? "ready" : "joining";
+    // As without spaces, a stalled or full disk does not make the peer `joining`.
+    const serving = reason === undefined || reason === this.readiness.diskRefusal ? "ready" : "joining";
     return this.#status.read({
       peerId,
       name: options.name,
@@ -306,6 +306,7 @@ export class Host {
       names: name === undefined ? this.#rootNames : new ServedNames({ only: name }),
       counters: this.counters,
       problems: () => [...this.#problems.all, ...options.problems()],
+      lacksSpace: () => options.failoverWhenFull && this.directory.running().some(({ lacksSpace }) => lacksSpace()),
       authentication: this.#authentication,
       nextSubscriber: () => this.#nextSubscriber++,
       sessionClosed: (id) => this.#sockets.forget(id),

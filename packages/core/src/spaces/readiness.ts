@@ -13,7 +13,6 @@ import { UNLISTED } from "../scopes/space-name.ts";
 import type { LinkStatus } from "../api/status.ts";
 import type { Awaited } from "../base/concurrency/wait-until-ready.ts";
 import { isNotHosted } from "../links/not-hosted.ts";
-import { DISK_STALLED } from "../store/durability/disk-stall.ts";
 import type { Directory } from "./directory.ts";
 import type { Space } from "./space.ts";
 
@@ -43,10 +42,19 @@ export class Readiness {
     this.#options = options;
   }
 
+  /** Why the disk of any space keeps clients out. */
+  get diskRefusal(): string | undefined {
+    return this.#directory
+      .running()
+      .map((backend) => backend.diskRefusal())
+      .find(Boolean);
+  }
+
   /** Returns why the process, or one space, is not ready. Undefined if it is. */
   readonly notReady = (maxLagMs: number | undefined, name: string | undefined): string | undefined => {
     if (name !== undefined) return this.#ofSpace(name, maxLagMs);
-    if (this.#directory.running().some(({ sources }) => sources.isStalled())) return DISK_STALLED;
+    const { diskRefusal } = this;
+    if (diskRefusal !== undefined) return diskRefusal;
     const { root, hosted } = this.#directory;
     const ofRoot = root?.notReady(maxLagMs, undefined);
     if (ofRoot !== undefined) return ofRoot;

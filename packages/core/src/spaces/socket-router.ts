@@ -11,7 +11,7 @@ import { nameFromPath } from "../base/text/document-name.ts";
 import { targetOf } from "../base/network/http-messages.ts";
 import { spaceNameProblem } from "../scopes/space-name.ts";
 import type { ClientRouter, Endpoint, LinkTargets, Place } from "../server/upgrades.ts";
-import { backsOff, CLOSE_TRY_LATER, CLOSE_WRONG_SPACE, STALLED } from "../sessions/rejections.ts";
+import { backsOff, CLOSE_TRY_LATER, CLOSE_WRONG_SPACE, refusalByDisk } from "../sessions/rejections.ts";
 import type { Refusal } from "../sessions/rejections.ts";
 import type { SessionSockets } from "../sessions/session-sockets.ts";
 import type { Directory } from "./directory.ts";
@@ -45,7 +45,7 @@ export class SocketRouter implements ClientRouter {
 
   refusal(name: string, space: string | undefined): Refusal | undefined {
     try {
-      return this.#directory.ofName(name, space, "client").sources.isStalled() ? STALLED : undefined;
+      return refusalByDisk(this.#directory.ofName(name, space, "client").diskRefusal());
     } catch (error) {
       if (!(error instanceof YarrowError)) throw error;
       return { code: PERMANENT.includes(error.code) ? CLOSE_WRONG_SPACE : CLOSE_TRY_LATER, reason: error.message };
