@@ -500,6 +500,8 @@ export type Fact =
     }
   /** A linked peer has confirmed a demotion, or the demotion has ended. */
   | { readonly kind: "demotion-advanced" }
+  /** A follower is ahead, and no other writer can supply what this one lacks. Only a promotion recovers it. */
+  | { readonly kind: "only-follower-has"; readonly link: LinkId; readonly peerId: PeerId }
   /** For some time, a follower has had updates of this many documents that this writer lacks. */
   | {
       readonly kind: "follower-ahead";

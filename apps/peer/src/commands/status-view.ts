@@ -89,7 +89,9 @@ function formatReplica(status: StatusReport): string {
   ]);
   const alarms = alarmsOf(status).map((alarm) => `\n${ink("alarm", "red")}  ${alarm}`);
   const missing = status.problems.map(formatProblem);
-  const ahead = status.links.filter(({ theyHoldMore }) => theyHoldMore > 0).map(formatAhead);
+  // A writer that differs from this one may have the same changes, and then needs no promotion to send them.
+  const mayCatchUp = status.links.some(({ role, equal }) => role === "writer" && !equal);
+  const ahead = status.links.filter(({ theyHoldMore }) => theyHoldMore > 0 && !mayCatchUp).map(formatAhead);
   return `${facts}${alarms.join("")}${missing.join("")}${ahead.join("")}\n\n${formatLinks(status)}${formatMerged(status)}`;
 }
 

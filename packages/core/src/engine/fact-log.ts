@@ -106,7 +106,8 @@ const LOG_ENTRIES: { readonly [K in Fact["kind"]]: LogEntry | undefined } = {
   "link-health": undefined,
   "role-faults": undefined,
   "demotion-advanced": undefined,
-  "follower-ahead": {
+  "follower-ahead": { level: "info", message: "a follower is ahead of this writer" },
+  "only-follower-has": {
     level: "error",
     message: "a follower has changes that this writer lacks; promote the follower temporarily to recover them",
   },

@@ -16,7 +16,7 @@ const PLAIN = {
   "push-dropped": "yarrow_pushes_dropped_total",
   "round-started": "yarrow_rounds_started_total",
   "reconciliation-stuck": "yarrow_stuck_rounds_total",
-  "follower-ahead": "yarrow_follower_ahead_total",
+  "only-follower-has": "yarrow_follower_ahead_total",
   quarantined: "yarrow_quarantined_rows_total",
   repaired: "yarrow_repaired_documents_total",
   "document-failed": "yarrow_document_failures_total",
@@ -85,6 +85,7 @@ export function countFact(to: Instruments, fact: Fact): void {
     case "reconciliation-resumed":
     case "link-health":
     case "role-faults":
+    case "follower-ahead":
     case "demotion-advanced":
     case "duplicate-identity":
     case "no-link":

@@ -445,7 +445,7 @@ export const METRICS = {
   },
   yarrow_follower_ahead_total: {
     kind: "counter",
-    help: "Times a follower was found to have data that this writer lacks",
+    help: "Times a follower was found to have data that this writer lacks, and that no other writer can supply",
     worry:
       "any: this writer was restored to an older state; run `yarrow promote` on the follower to copy the data back, then `yarrow demote`",
   },

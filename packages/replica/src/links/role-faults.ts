@@ -37,6 +37,8 @@ export class RoleFaults {
   readonly #parts: RoleFaultsParts;
   readonly #refusedAt = new Map<PeerId, number>();
   readonly #leads = new WeakMap<Link, Lead>();
+  /** The links whose present lead has been reported. */
+  readonly #told = new WeakSet<Link>();
   #checkAt = 0;
   #reported = JSON.stringify([[], []]);
 
@@ -61,7 +63,12 @@ export class RoleFaults {
       if (!isWriter || isAccepted || now - at >= REFUSAL_MS) this.#refusedAt.delete(peerId);
     }
     const refusedBy = [...this.#refusedAt.keys()];
-    const ahead = links.open().flatMap((link) => (isWriter && this.#staysAhead(link, now) ? link.peerId! : []));
+    const leading = links.open().filter((link) => isWriter && this.#staysAhead(link, now));
+    for (const link of leading.filter((one) => !this.#told.has(one))) {
+      this.#told.add(link);
+      emit({ type: "observe", fact: { kind: "only-follower-has", link: link.id, peerId: link.peerId! } });
+    }
+    const ahead = leading.filter(namesItsWriters).map(({ peerId }) => peerId!);
     const report = JSON.stringify([refusedBy, ahead]);
     if (report === this.#reported) return;
     this.#reported = report;
@@ -78,13 +85,12 @@ export class RoleFaults {
   #staysAhead(link: Link, now: number): boolean {
     const { surplus, config } = this.#parts;
     const rounds = surplus.roundsAhead(link);
-    const report = link.lag.report?.report;
-    // An earlier release does not say which other writers it hears.
-    if (rounds < config.stuckRoundsAlarm || report === undefined || link.hello!.protocolMax < DEMOTION_SINCE_VERSION) {
+    if (rounds === 0) this.#told.delete(link);
+    const otherWriters = rounds < config.stuckRoundsAlarm ? undefined : this.#otherWritersOf(link);
+    if (otherWriters === undefined) {
       this.#leads.delete(link);
       return false;
     }
-    const { otherWriters = [] } = report;
     if (otherWriters.length === 0) return true;
     const lead = this.#leads.get(link) ?? { since: now, roundsWhenEqual: undefined };
     this.#leads.set(link, lead);
@@ -93,7 +99,17 @@ export class RoleFaults {
     return lead.roundsWhenEqual !== undefined && rounds >= lead.roundsWhenEqual + FURTHER_ROUNDS;
   }
 
+  /** Undefined until the follower has reported. One that does not say is taken to hear this peer's linked writers. */
+  #otherWritersOf(link: Link): readonly PeerId[] | undefined {
+    if (namesItsWriters(link)) return link.lag.report && (link.lag.report.report.otherWriters ?? []);
+    return this.#parts.links.open().flatMap(({ hello, peerId }) => (hello?.role === "writer" ? peerId! : []));
+  }
+
   #linkTo(peerId: PeerId): Link | undefined {
     return this.#parts.links.open().find((link) => link.peerId === peerId);
   }
+}
+
+function namesItsWriters({ hello }: Link): boolean {
+  return hello!.protocolMax >= DEMOTION_SINCE_VERSION;
 }

@@ -16,6 +16,7 @@ it("[ROL22] a partition between writers is no fault, neither while it lasts nor 
   cluster.until(() => cluster.equal, 120_000);
   cluster.run(5_000);
   expect([...a.facts("role-faults"), ...b.facts("role-faults")]).toEqual([]);
+  expect([...a.facts("only-follower-has"), ...b.facts("only-follower-has")]).toEqual([]);
 });
 
 it.each([1, 2])("[ROL22] data that all of %i writers lack is a fault until the follower is promoted", (count) => {
@@ -29,6 +30,8 @@ it.each([1, 2])("[ROL22] data that all of %i writers lack is a fault until the f
   const follower = cluster.add({ role: "follower", store: lost.store, peers: writers.map(({ url }) => url) });
   const reported = () => writers.map((writer) => writer.facts("role-faults").at(-1)?.ahead);
   cluster.until(() => reported().every((ahead) => ahead?.[0] === follower.replica.peerId), 120_000);
+  cluster.run(60_000);
+  for (const writer of writers) expect(writer.facts("only-follower-has")).toHaveLength(1);
   cluster.step(follower, { type: "set-role", request: 1, role: "writer" });
   cluster.run(6_000);
   expect(reported()).toEqual(writers.map(() => []));

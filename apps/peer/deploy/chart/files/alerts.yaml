@@ -55,9 +55,11 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} rejects writes because its disk is full or failing"
+          summary: "{{ $labels.instance }} rejects writes, and its reads are outdated, because its disk is full or failing"
           remedy: >-
             Free disk space or enlarge the volume. The peer resumes by itself. Do not delete files in the data folder.
+            Until then it misses other peers' edits and revocations. Stop it if users can reach another peer, unless
+            --failover-when-full sends them there.
 
       - alert: YarrowProblem
         expr: yarrow_problem > 0
