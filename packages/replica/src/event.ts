@@ -366,6 +366,8 @@ export interface ForgetPeer {
 export interface SetHealth {
   readonly type: "set-health";
   readonly health: Pick<HealthReport, "problems" | "freePercent" | "repairs"> & { readonly isDiskFull: boolean };
+  /** A new state is sent at once, because the neighbours decide by it whether to send their users here. */
+  readonly isUrgent?: true;
 }
 
 /** An ephemeral peer has been told to stop. From now on it confirms nothing to other peers. */

@@ -306,6 +306,12 @@ const OTHER_PEERS = {
     help: "Report ready only after syncing with every peer behind --peer",
     more: "For rolling upgrades. See [monitoring](../guides/monitoring.md).",
   },
+  "failover-when-full": {
+    value: flag,
+    argument: "[yes|no]",
+    help: "Turn users away while the disk is too full to store changes and a linked writer has space",
+    more: "Only if users can reach the other peers. See [a full disk](../guides/data-folder.md#when-the-disk-is-full).",
+  },
   key: {
     value: parsedBy(parseKeyPath),
     argument: "<file>",

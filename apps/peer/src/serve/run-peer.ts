@@ -119,6 +119,7 @@ function optionsFor(config: ServeConfig, { log, problems }: Around, metrics: Pee
     key: config.key,
     owner: config.owner,
     catchUp: config["catch-up"],
+    failoverWhenFull: config["failover-when-full"],
     ephemeral: config.ephemeral,
     databaseTransfer: config["database-transfer"],
     discovery: config.discovery,

@@ -131,6 +131,12 @@ export interface PeerOptions<Doc = Y.Doc> {
    */
   readonly catchUp?: boolean | undefined;
   /**
+   * While the disk is too full to store other peers' changes and a linked writer has space, closes the sessions, refuses
+   * clients and fails `/readyz`. Set it on all peers, and only if users can reach the others. The embedded methods, links
+   * and the admin address keep working. Default false.
+   */
+  readonly failoverWhenFull?: boolean | undefined;
+  /**
    * Says that the data folder is lost when the process ends, as on most hosting platforms. The peer then needs a sync
    * in each process before it is ready, `close()` waits until another writer has all of its data, and other peers forget
    * it once it has gone. `timeoutMs` is the deadline of `close()`, by default 8,000. Default false.

@@ -4,6 +4,7 @@ import type { Problem, Problems } from "../base/monitoring/problems.ts";
 import { onInterval } from "../base/time/shared-timer.ts";
 
 const POLL_MS = 5_000;
+const URGENT_POLL_MS = 250;
 const FREE_PERCENT_STEP = 5;
 /** Free space must leave its step by this many percentage points before the report changes. */
 const FREE_PERCENT_MARGIN = 1;
@@ -14,25 +15,33 @@ export interface HealthWatch {
   readonly otherProblems: () => readonly Problem[];
   readonly disk: () => { readonly freeBytes: number; readonly totalBytes: number } | undefined;
   readonly isDiskFull: () => boolean;
+  /** Whether the neighbours act on `isDiskFull`, and must learn of a change at once. */
+  readonly isUrgent?: boolean;
   readonly repairs: () => number;
   readonly submit: (event: Event) => void;
 }
 
 /** Returns a function that stops watching. It never reads the store, so a hung disk does not block it. */
-export function watchHealth({ problems, otherProblems, disk, isDiskFull, repairs, submit }: HealthWatch): () => void {
+export function watchHealth(watch: HealthWatch): () => void {
+  const { problems, otherProblems, disk, isDiskFull, isUrgent = false, repairs, submit } = watch;
+  let wasFull = false;
   let freePercent: number | undefined;
   let told: string | undefined;
   const poll = (): void => {
     const space = disk();
     freePercent = space && stepFreePercent((100 * space.freeBytes) / space.totalBytes, freePercent);
     const parts = [...new Set([...partsOf(() => problems.all), ...partsOf(otherProblems)])].sort();
-    const health = { problems: parts, freePercent, isDiskFull: isDiskFull(), repairs: repairs() };
+    wasFull = isDiskFull();
+    const health = { problems: parts, freePercent, isDiskFull: wasFull, repairs: repairs() };
     if (JSON.stringify(health) === told) return;
     told = JSON.stringify(health);
-    submit({ type: "set-health", health });
+    submit({ type: "set-health", health, ...(isUrgent && { isUrgent }) });
   };
   poll();
-  return onInterval(POLL_MS, poll);
+  const stops = [onInterval(POLL_MS, poll)];
+  const pollIfChanged = (): void => (isDiskFull() === wasFull ? undefined : poll());
+  if (isUrgent) stops.push(onInterval(URGENT_POLL_MS, pollIfChanged));
+  return () => stops.forEach((stop) => stop());
 }
 
 /** Rounds down to a step, but keeps the `last` one while the value is close to it. */

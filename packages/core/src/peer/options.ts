@@ -92,6 +92,7 @@ export interface CheckedOptions {
   readonly key: KeyObject | undefined;
   readonly owner: Uint8Array | undefined;
   readonly catchUp: boolean;
+  readonly failoverWhenFull: boolean;
   readonly ephemeral: { readonly timeoutMs: number } | undefined;
   readonly databaseTransfer: boolean;
   /** For a space with a named cluster: the cluster of the documents outside all spaces. */
@@ -146,6 +147,7 @@ const OPTIONS: { readonly [option in keyof Required<PeerOptions>]: true } = {
   key: true,
   owner: true,
   catchUp: true,
+  failoverWhenFull: true,
   ephemeral: true,
   databaseTransfer: true,
   join: true,
@@ -184,6 +186,7 @@ const FLAGS = [
   "compression",
   "apart",
   "catchUp",
+  "failoverWhenFull",
   "databaseTransfer",
   "keepDeleted",
   "keepUnlisted",
@@ -251,6 +254,7 @@ export function checkOptions(options: PeerOptions): CheckedOptions {
     key: options.key === undefined ? undefined : readKeyFile(checkText("key", options.key)),
     owner: checkOwner(options),
     catchUp: options.catchUp ?? false,
+    failoverWhenFull: options.failoverWhenFull ?? false,
     ephemeral: checkEphemeral(options.ephemeral ?? false),
     databaseTransfer: options.databaseTransfer ?? false,
     join: options.join === undefined ? undefined : checkInvitation(options.join),

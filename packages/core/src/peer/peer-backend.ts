@@ -34,6 +34,7 @@ export function createBackend(running: PeerContext): PeerBackend {
   const { guard, links, transfers, problems, authentication, sessions, isKnown } = services;
   const sources = createSources(running);
   const { isStalled } = sources;
+  const diskRefusal = (): string | undefined => (isStalled() ? DISK_STALLED : services.failover?.refusal);
   const linkTargets = createLinkTargets({ ...parts, guard, links, transfers, isStalled });
   return {
     peer,
@@ -43,14 +44,15 @@ export function createBackend(running: PeerContext): PeerBackend {
     isOpenToPages: store.isOpenToPages,
     sessions,
     router: undefined,
-    isStalled,
+    diskRefusal,
+    lacksSpace: () => services.failover?.lacksSpace === true,
     linkTargets: () => linkTargets,
     api: () => sources,
     operatorApi: sources,
     bridge: (...request) => services.bridge.upgrade(...request),
     notReady: (maxLagMs) => {
       if (isLeaving(running)) return "stopping";
-      const reason = isStalled() ? DISK_STALLED : notReady(peer.status(), maxLagMs);
+      const reason = diskRefusal() ?? notReady(peer.status(), maxLagMs);
       if (reason === undefined) running.arrival.reportedReady();
       return reason;
     },
@@ -100,8 +102,9 @@ function isLeaving({ lifecycle }: PeerContext): boolean {
 /** See `Sources.refusesUsers`. */
 function refusesUsers(running: PeerContext): string | undefined {
   const { options, replica } = running.parts;
-  if (options.ephemeral === undefined) return undefined;
-  return isLeaving(running) ? "this peer is stopping" : replica.notYet();
+  const diskFull = running.services.failover?.refusal;
+  if (options.ephemeral === undefined) return diskFull;
+  return isLeaving(running) ? "this peer is stopping" : (replica.notYet() ?? diskFull);
 }
 
 /** See `Peer.show`. */

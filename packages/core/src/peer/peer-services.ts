@@ -52,6 +52,7 @@ import type { PeerCredentials } from "../members/credentials.ts";
 import { LinkGuard } from "../links/link-guard.ts";
 import { LinkSockets } from "../links/link-sockets.ts";
 import type { LinkSocketsOptions } from "../links/link-sockets.ts";
+import { FullDiskFailover } from "./full-disk-failover.ts";
 import { PeerDemotion } from "./peer-demotion.ts";
 import { StuckLinks } from "../links/stuck-links.ts";
 import { ServedNames } from "../scopes/served-names.ts";
@@ -128,6 +129,8 @@ export class PeerServices {
   readonly idle: IdleCheckpoint;
   readonly diskSpace: DiskSpace = new DiskSpace();
   readonly stall: DiskStall = new DiskStall((isStalled) => this.#stallChanged(isStalled));
+  /** Undefined without the option `failoverWhenFull`. */
+  readonly failover: FullDiskFailover | undefined;
   readonly backups: Backups;
   readonly transfers: TransferGiver;
   readonly features: Features;
@@ -222,6 +225,8 @@ export class PeerServices {
     this.members = this.#createMemberAdmin();
     this.limits = new LimitWatch({ ...parts, ...this.#forWatches(), log: options.log });
     this.repairs = new RepairWatch({ ...parts, ...this.#forWatches(), log: options.log, fail: owner.fail });
+    const sendElsewhere = (reason: string): void => this.sessions.sendElsewhere(reason);
+    if (options.failoverWhenFull) this.failover = new FullDiskFailover({ ...parts, log: options.log, sendElsewhere });
     this.#losses = new LossWatch(store, this.problems);
     this.fileWatch = new FileWatch({ ...parts, ...this.#forWatches(), log: options.log, fail: owner.fail });
   }
@@ -245,6 +250,7 @@ export class PeerServices {
       watchTrust(trust, () => this.loop.submit({ type: "credentials-changed" }), log, this.problems),
       watchSyncs(store.syncs, this.problems),
       this.stall.start(store.syncs, options.delays.diskStallMs),
+      this.failover?.start(this.#owner.fail) ?? (() => undefined),
       this.diskSpace.start(store.folder, this.problems),
       watchDiskSpace({ store, log, onFailed: (error) => this.#owner.fail(error) }),
     ];
@@ -267,7 +273,9 @@ export class PeerServices {
       problems: this.problems,
       otherProblems: (hosting ?? options).problems,
       disk: () => this.diskSpace.current,
-      isDiskFull: () => store.full,
+      // The spaces of a process share its health check, so none of them may invite users while another sends them away.
+      isDiskFull: () => store.full || (hosting?.lacksSpace() ?? this.failover?.lacksSpace === true),
+      isUrgent: options.failoverWhenFull,
       repairs: () => this.repairs.count,
       submit: (event) => this.loop.submit(event),
     });
@@ -330,6 +338,7 @@ export class PeerServices {
     this.queries.observe(fact);
     this.features.observe(fact);
     this.demotion.observe(fact);
+    this.failover?.observe(fact);
     this.members.observe(fact);
     this.limits.observe(fact);
     this.repairs.observe(fact);

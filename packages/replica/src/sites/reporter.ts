@@ -3,7 +3,8 @@
  *
  * Invariants
  * 1. On a link, the report about one peer is sent when it has changed, and at most once a minute. Only the news that a
- *    neighbour has left goes at once, because the receiver would otherwise take it for reachable.
+ *    neighbour has left goes at once, because the receiver would otherwise take it for reachable. So does a new state
+ *    that is urgent, except on a metered link.
  * 2. Reports are passed on only to *upstream* peers: the inviter, and those at configured addresses. The report of an
  *    upstream peer is never passed on, and neither is a relayed one. A shop therefore never gets another's.
  */
@@ -42,6 +43,8 @@ export interface ReporterParts {
 interface Told {
   readonly content: string;
   readonly isLinked: boolean;
+  /** Only for this peer's own report. */
+  readonly state?: string;
   readonly at: number;
 }
 
@@ -55,14 +58,16 @@ export class Reporter {
   #outer: SetHealth["health"] | undefined;
   #checkAt = Number.POSITIVE_INFINITY;
   #hasLeft = false;
+  #isUrgent = false;
 
   constructor(parts: ReporterParts) {
     this.#parts = parts;
   }
 
   /** Nothing is sent before the first call. */
-  set(outer: SetHealth["health"], now: number): void {
-    this.#outer = outer;
+  set({ health, isUrgent }: SetHealth, now: number): void {
+    this.#outer = health;
+    this.#isUrgent = isUrgent === true;
     this.checkSoon(now);
   }
 
@@ -104,8 +109,9 @@ export class Reporter {
       const depends = !this.#hasLeft && (isUpstream || (link.weDialled && waysOut.every((other) => other === link)));
       const isMeteredSite = link.metered && !depends && sites.get(link.peerId)?.isSite === true;
       const intervalMs = isMeteredSite ? METERED_SITE_INTERVAL_MS : REPORT_INTERVAL_MS;
-      const told = { content: JSON.stringify([depends, report]), isLinked: true, at: now };
-      this.#tell(link, SELF, told, intervalMs, { type: "health", depends, report });
+      const told = { content: JSON.stringify([depends, report]), isLinked: true, state, at: now };
+      const isUrgent = this.#isUrgent && !link.metered && this.#toldOn(link).get(SELF)?.state !== state;
+      this.#tell(link, SELF, told, isUrgent ? 0 : intervalMs, { type: "health", depends, report });
     }
   }
 

@@ -1,6 +1,6 @@
 /**
- * Adds the sites that are away, and all health reports, to the replica's status. Only operators get this view, so that
- * no decision can depend on a report.
+ * Adds the sites that are away, and all health reports, to the replica's status. No decision of the engine depends on
+ * a report.
  */
 import type { HealthReport, PeerId } from "@yarrow/protocol";
 import type { IndirectPeer } from "../membership/membership.ts";

@@ -79,7 +79,7 @@ export class Sites {
 
   takeEvent(event: Closing | ForgetPeer | SetHealth, now: number): void {
     if (event.type === "forget-peer") this.#forget(event.peer, now);
-    else if (event.type === "set-health") this.#reporter.set(event.health, now);
+    else if (event.type === "set-health") this.#reporter.set(event, now);
     else if (!event.isNamed && now < this.#jobUntil) this.#reporter.leave(now);
   }
 

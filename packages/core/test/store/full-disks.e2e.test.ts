@@ -1,0 +1,17 @@
+/** Peers whose disks are really full: small file systems, in a mount namespace of the test's own. */
+import { execFile } from "node:child_process";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { expect, it } from "vitest";
+import { temporaryFolder } from "../peers.ts";
+
+const CHILD = join(import.meta.dirname, "full-disks-child.ts");
+
+it.for([
+  ["users leave a full peer, read when all are full, and follow the first that has space", "oneThenAll"],
+  ["a full space makes its process unready, and only with the option", "spaces"],
+])("[STO113] %s", { timeout: 600_000 }, async ([, scenario]) => {
+  const node = [process.execPath, "--no-warnings", "--conditions=yarrow-src", CHILD, temporaryFolder(), scenario];
+  const { stderr } = await promisify(execFile)("unshare", ["--map-root-user", "--mount", ...node]);
+  expect(stderr).toBe("");
+});
