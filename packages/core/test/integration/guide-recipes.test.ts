@@ -1,10 +1,10 @@
-/** Runs the guides' recipe for automatic versions, and checks what they say about assignments and data types. */
+/** Runs the guides' recipes for automatic versions and reverts, and checks what they say about assignments and data types. */
 import { readFileSync } from "node:fs";
 import { runInThisContext } from "node:vm";
 import { expect, test } from "vitest";
 import { LONG } from "@yarrow/testing/rounds";
 import { cut, heal, split } from "../features/conflicts/outage.ts";
-import { settle, startPeer } from "../peers.ts";
+import { settle, startPeer, until } from "../peers.ts";
 
 const guide = readFileSync(new URL("../../../../docs/guides/recipes-data.md", import.meta.url), "utf8");
 const [, recipe] = /^## Save automatic versions$.*?^```js\n(.*?)^```$/ms.exec(guide);
@@ -66,4 +66,33 @@ test("[OPS20] a record takes a Date as a string, ignores undefined, and refuses 
   await patch(peer, "a", { old: undefined, at: new Date(0), list: [undefined] });
   expect((await peer.record("a")).value).toEqual({ old: 1, at: "1970-01-01T00:00:00.000Z", list: [null] });
   await expect(patch(peer, "a", { n: 1n })).rejects.toMatchObject({ results: [{ code: "YARROW_CONTENT_INVALID" }] });
+});
+
+test("[OPS20] the revert script undoes one user's changes over HTTP, and deletes nothing", LONG, async () => {
+  const [, script] = /^## Revert a prefix.*?^```js\n(.*?)^```$/ms.exec(guide);
+  const peer = await startPeer({ authorize: () => ({ user: "operator", access: "manage" }) });
+  const untouched = Array.from({ length: 100 }, (_, at) => `team/7/a${at}`);
+  const changed = ["team/7/by ann?", "team/7/by bob", "team/7/deleted", "team/7/erased", "team/8/by ann"];
+  await peer.writeRecords([...untouched, ...changed].map((name) => ({ name, value: { n: 1 } })));
+  const time = Date.now();
+  await until(() => Date.now() > time + 1);
+  for (const name of ["team/7/by ann?", "team/7/new", "team/8/by ann"]) await patch(peer, name, { n: 2 }, "ann");
+  for (const name of ["team/7/by ann?", "team/7/by bob"]) await patch(peer, name, { n: 3 }, "bob");
+  await peer.delete("team/7/deleted", { principal: "ann" });
+  await peer.erase("team/7/erased");
+  const printed = [];
+  const run = (user) => {
+    const filled = script
+      .replace("https://rome.example:4321", peer.url.replace("ws", "http"))
+      .replace(/Date.parse\(".*"\)/, time)
+      .replace('"ann"', JSON.stringify(user));
+    return runInThisContext(`async (console) => { ${filled} }`)({ log: (line) => printed.push(line) });
+  };
+  const values = () =>
+    Promise.all([...changed, "team/7/new"].map(async (name) => (await peer.record(name))?.value.n ?? null));
+  await run("ann");
+  expect(await values()).toEqual([1, 3, 1, null, 2, 2]);
+  expect(printed).toEqual([expect.stringContaining("not reverted: team/7/new")]);
+  await run(undefined);
+  expect(await values()).toEqual([1, 1, 1, null, 2, 2]);
 });
