@@ -162,8 +162,9 @@ function linkProblem({ link, state, lagMs }: LinkView): Problem | undefined {
   if (state === "connecting") return warning("not connected yet", "waiting for the first response", check);
   if (state === "paused") return warning("paused", "paused by an operator", "Run `yarrow link resume`.");
   if (link.theyHoldMore > 0) {
-    const detail = `it has changes to ${count(link.theyHoldMore, "document")} that this writer has lost`;
-    return bad("to a follower with newer data", detail, "Run `yarrow promote` on the follower to recover them.");
+    const detail = `it has changes to ${count(link.theyHoldMore, "document")} that this writer lacks`;
+    const remedy = "Unless another writer has them, run `yarrow promote` on the follower to recover them.";
+    return bad("to a follower with newer data", detail, remedy);
   }
   const bandwidth = "Check the link's bandwidth and the other peer's load. `yarrow verify` compares the two peers.";
   if (state === "congested") return warning("congested", "live updates are delayed", bandwidth);
