@@ -13,5 +13,8 @@ export const QUICK_DISK_STALL = withDelays({ diskStallMs: 200 });
 /** A restore waits until the deleting site's state has arrived, however busy the machine is. */
 export const AWAIT_DELETED_STATES = withDelays({ deletedStateWaitMs: 120_000 });
 
+/** A demotion waits for its searches, however busy the machine is. */
+export const AWAIT_DEMOTION_SEARCH = withDelays({ demotionSearchMs: 120_000 });
+
 /** Use it to `hold` the deadlines of a part, or to `advance` them all. */
 export const schedulerOf = (peer) => lookUp(peer).replicas()[0].running.scheduler;

@@ -104,6 +104,16 @@ async function metricsFor(config: ServeConfig, started: () => Peer | undefined):
   return (await import("./process-metrics.ts")).withProcessMetrics(started);
 }
 
+/** The options that decide when the peer serves users. */
+function availabilityFor(config: ServeConfig): Partial<PeerOptions> {
+  return {
+    catchUp: config["catch-up"],
+    failoverWhenFull: config["failover-when-full"],
+    ephemeral: config.ephemeral,
+    databaseTransfer: config["database-transfer"],
+  };
+}
+
 function optionsFor(config: ServeConfig, { log, problems }: Around, metrics: PeerOptions["metrics"]): PeerOptions {
   return {
     data: config.data,
@@ -118,10 +128,7 @@ function optionsFor(config: ServeConfig, { log, problems }: Around, metrics: Pee
     keepUnlisted: config["keep-unlisted"],
     key: config.key,
     owner: config.owner,
-    catchUp: config["catch-up"],
-    failoverWhenFull: config["failover-when-full"],
-    ephemeral: config.ephemeral,
-    databaseTransfer: config["database-transfer"],
+    ...availabilityFor(config),
     discovery: config.discovery,
     metered: config.metered,
     compression: config.compression,

@@ -108,8 +108,7 @@ export class Features {
   readonly rows: PeerRows | undefined;
   readonly revocations: Revocations;
   readonly uploads: UnfinishedUploads;
-  readonly #shared: RenameParts & Pick<FeatureParts, "host" | "store">;
-  readonly #parts: FeatureParts;
+  readonly #shared: RenameParts & Pick<FeatureParts, "host" | "store" | "options" | "isFollower">;
   readonly #roleChanges = new NameLocks();
   readonly #closing = new AbortController();
   readonly tasks: TaskRunner;
@@ -119,7 +118,6 @@ export class Features {
 
   constructor(parts: FeatureParts) {
     const { options, store, replica, clock, host } = parts;
-    this.#parts = parts;
     const committed = (): Promise<void> => host.committed();
     const synced = (): Promise<void> => store.syncs.synced().then(() => this.#closing.signal.throwIfAborted());
     const reader = (this.reader = new DocumentReader({ ...parts, synced, committed }));
@@ -143,7 +141,6 @@ export class Features {
     this.content = new PeerContent({ ...forContent, large, readVersion: this.versions.read, versions: this.versions });
     this.conflicts = new PeerConflicts({
       ...forContent,
-      log: options.log,
       deletedStateWaitMs: options.delays.deletedStateWaitMs,
       filesOf: async (name, only) => (hasFiles(store) ? (await this.files()).prepareCopy(name, only) : undefined),
       recorder: this.authors,
@@ -257,9 +254,9 @@ export class Features {
       if (failure !== undefined) throw new YarrowError(failure.code, failure.detail);
     };
     return this.#roleChanges.hold("", undefined, async () => {
-      if (role === "follower" && !this.#parts.isFollower()) {
+      if (role === "follower" && !this.#shared.isFollower()) {
         await ask({ isPreparing: true });
-        await atMost(this.#parts.options.delays.demotionSearchMs, this.conflicts.finish());
+        await atMost(this.#shared.options.delays.demotionSearchMs, this.conflicts.finish());
         await this.flush();
         this.#closing.signal.throwIfAborted();
         this.conflicts.noteDemotion();

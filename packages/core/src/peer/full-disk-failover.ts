@@ -9,6 +9,7 @@ import type { Fact, Replica } from "@yarrow/replica";
 import type { LogLine } from "../base/monitoring/log.ts";
 import { performance } from "../base/time/performance.ts";
 import { onInterval } from "../base/time/shared-timer.ts";
+import type { SessionSockets } from "../sessions/session-sockets.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 
 /** Clients and anonymous health checks see this text. */
@@ -24,8 +25,8 @@ export interface FailoverParts {
   readonly store: Pick<SqliteStore, "full" | "syncs">;
   readonly replica: Pick<Replica, "status" | "sites">;
   readonly clock: () => number;
-  readonly log: (line: LogLine) => void;
-  readonly sendElsewhere: (reason: string) => void;
+  readonly options: { readonly log: (line: LogLine) => void };
+  readonly sessions: Pick<SessionSockets, "sendElsewhere">;
 }
 
 export class FullDiskFailover {
@@ -81,10 +82,10 @@ export class FullDiskFailover {
 
   #set(isSendingAway: boolean): void {
     if (isSendingAway === this.#isSendingAway) return;
-    const { log, sendElsewhere } = this.#parts;
+    const { log } = this.#parts.options;
     this.#isSendingAway = isSendingAway;
     if (!isSendingAway) return log({ level: "info", message: "accepting clients again", fields: {} });
     log({ level: "warn", message: "turning clients away, because the disk is too full to store changes", fields: {} });
-    sendElsewhere(DISK_FULL);
+    this.#parts.sessions.sendElsewhere(DISK_FULL);
   }
 }

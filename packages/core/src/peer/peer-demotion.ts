@@ -10,9 +10,8 @@ import { atMost } from "../base/concurrency/at-most.ts";
 import { overallState } from "../base/monitoring/demotion-state.ts";
 import type { LogLine } from "../base/monitoring/log.ts";
 import { performance } from "../base/time/performance.ts";
-import type { NameQueue } from "../engine/name-queue.ts";
-import type { PeerConflicts } from "../features/conflicts/peer-conflicts.ts";
 import type { PeerNames } from "../members/peer-names.ts";
+import type { Features } from "./features.ts";
 
 type Verdict = Pick<DemotionStatus["peers"][number], "state" | "detail">;
 
@@ -22,8 +21,7 @@ const UNSEARCHED = "may lack conflicts, because this peer is still searching for
 
 export interface PeerDemotionParts {
   readonly replica: Replica;
-  readonly queue: NameQueue;
-  readonly conflicts: Pick<PeerConflicts, "finish" | "areSearched">;
+  readonly features: Pick<Features, "queue" | "conflicts">;
   readonly peerNames: PeerNames;
   readonly options: { readonly log: (line: LogLine) => void };
 }
@@ -71,7 +69,8 @@ export class PeerDemotion {
 
   /** A writer that has the same edits rescues them, and its records take a moment to arrive. */
   async #awaitRescues(): Promise<Verdict> {
-    const { queue, conflicts, replica } = this.#parts;
+    const { features, replica } = this.#parts;
+    const { queue, conflicts } = features;
     const deadline = performance.now() + replica.config.roleDrainMs;
     for (;;) {
       await queue.finish("lineage");

@@ -219,14 +219,12 @@ export class PeerServices {
     });
     this.transfers = new TransferGiver({ ...parts, saveProgress: () => this.features.queue.saveMarks() });
     this.features = this.#createFeatures();
-    const { queue, conflicts } = this.features;
-    this.demotion = new PeerDemotion({ ...parts, queue, conflicts, peerNames: this.peerNames });
+    this.demotion = new PeerDemotion({ ...parts, features: this.features, peerNames: this.peerNames });
     this.features.conflicts.onChanged((name, count) => this.#conflictWatch.changed(name, count));
     this.members = this.#createMemberAdmin();
     this.limits = new LimitWatch({ ...parts, ...this.#forWatches(), log: options.log });
     this.repairs = new RepairWatch({ ...parts, ...this.#forWatches(), log: options.log, fail: owner.fail });
-    const sendElsewhere = (reason: string): void => this.sessions.sendElsewhere(reason);
-    if (options.failoverWhenFull) this.failover = new FullDiskFailover({ ...parts, log: options.log, sendElsewhere });
+    if (options.failoverWhenFull) this.failover = new FullDiskFailover({ ...parts, sessions: this.sessions });
     this.#losses = new LossWatch(store, this.problems);
     this.fileWatch = new FileWatch({ ...parts, ...this.#forWatches(), log: options.log, fail: owner.fail });
   }

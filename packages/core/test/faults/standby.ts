@@ -6,7 +6,7 @@ import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import * as Y from "yjs";
 import { settled } from "../../src/settling/settled.ts";
-import { schedulerOf } from "../delays.ts";
+import { AWAIT_DEMOTION_SEARCH, schedulerOf } from "../delays.ts";
 import { Random } from "./random.ts";
 import { Sites, WAIT_MS, waitUntil } from "./sites.ts";
 
@@ -16,11 +16,11 @@ export class StandbyRun {
   /** The values that a check has found as conflicts. */
   readonly listed = new Set<string>();
   readonly #random: Random;
-  readonly #sites = new Sites({ options: { authors: false }, onStart: () => {} });
+  readonly #sites = new Sites({ options: { ...AWAIT_DEMOTION_SEARCH, authors: false }, onStart: () => {} });
   readonly #steps = [];
   readonly #names = [];
   /** The acknowledged values that no user has removed. Each has a Yjs client of its own. */
-  #values = [];
+  #values: { name: string; value: string; client: number }[] = [];
   /** The values whose conflicts all sites know to be closed. */
   readonly #closed = new Set<string>();
   #writer;

@@ -28,7 +28,7 @@ export interface InheritanceParts {
   readonly recorder: AuthorRecorder;
   readonly isFollower: () => boolean;
   readonly assertOpen: () => void;
-  readonly log: (line: LogLine) => void;
+  readonly options: { readonly log: (line: LogLine) => void };
 }
 
 type Search = (name: string, inherited: Inherited, work: Work) => Promise<boolean>;
@@ -115,14 +115,14 @@ export class Inheritance implements Handler {
   }
 
   #inherit(after: ArrivalSequence): void {
-    const { store, log } = this.#parts;
+    const { store, options } = this.#parts;
     const through = store.lastSequence();
     if (through <= after) return this.#note({ followsAfter: undefined });
     const recentMs = Math.max(0, Math.floor(store.lastArrivalMs()) - INHERITED_RECENT_MS);
     if (store.prunedThrough() > after && store.prunedThroughMs() >= recentMs) {
       const message =
         "the history of the last replicated edits has expired; their unrecorded conflicts cannot be found";
-      log({ level: "warn", message, fields: { through: new Date(store.prunedThroughMs()).toISOString() } });
+      options.log({ level: "warn", message, fields: { through: new Date(store.prunedThroughMs()).toISOString() } });
     }
     const earlier = this.#followed.inherited ?? { after, recentMs };
     const inherited = {
@@ -134,7 +134,7 @@ export class Inheritance implements Handler {
   }
 
   async #scan(inherited: Inherited): Promise<void> {
-    const { store, assertOpen, log } = this.#parts;
+    const { store, assertOpen, options } = this.#parts;
     const { through, recentMs } = inherited;
     const after = Math.max(inherited.after, through - INHERITED_ROWS_MAX);
     /** When each document last changed, in that order. */
@@ -162,7 +162,7 @@ export class Inheritance implements Handler {
     if (omittedMs !== undefined) {
       const message = "too many documents have changed; only the latest are searched for the former writer's conflicts";
       const fields = { since: new Date(omittedMs).toISOString() };
-      log({ level: omittedMs < recentMs ? "info" : "warn", message, fields });
+      options.log({ level: omittedMs < recentMs ? "info" : "warn", message, fields });
     }
     for (const name of [AUTHORS, ...[...changedMs.keys()].reverse()]) {
       this.#left.add(name);

@@ -5,7 +5,7 @@ import { WorkerPool } from "../../../src/engine/worker-pool.ts";
 import { AuthorRecorder } from "../../../src/features/authors/author-recorder.ts";
 import { INHERITED_DOCUMENTS_MAX, INHERITED_RECENT_MS } from "../../../src/features/conflicts/limits.ts";
 import { SqliteStore } from "../../../src/store/sqlite-store.ts";
-import { schedulerOf, withDelays } from "../../delays.ts";
+import { AWAIT_DEMOTION_SEARCH, schedulerOf, withDelays } from "../../delays.ts";
 import { rootsEqual, settle, startPeer, temporaryFolder, until } from "../../peers.ts";
 import { connectSynced } from "../../stock-client.ts";
 import { MARKDOWN, PLAN, contentOf, offlineUser, patch, removeRoof, textsOf, typing } from "./outage.ts";
@@ -18,7 +18,7 @@ const replicated = (...peers) => until(() => rootsEqual(peers));
 
 /** A writer that searches only when a caller waits for it. */
 async function startWriter(options?) {
-  const writer = await startPeer({ ...CLUSTER, ...options });
+  const writer = await startPeer({ ...CLUSTER, ...AWAIT_DEMOTION_SEARCH, ...options });
   schedulerOf(writer).hold("conflicts");
   return writer;
 }
