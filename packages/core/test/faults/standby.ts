@@ -164,6 +164,8 @@ export class StandbyRun {
     for (const value of hidden) assert(!this.#closed.has(value), `the closed conflict of ${value} is back`);
     for (const { name, value } of this.#values) {
       const isVisible = Object.values((await peer.record(name)).value).includes(value);
+      if (!isVisible && !hidden.includes(value))
+        this.#steps.push(JSON.stringify((await peer.history(name, { togetherMs: 0 })).entries));
       assert(isVisible || hidden.includes(value), `${value} of ${name} is neither visible nor a conflict`);
       if (!isVisible) this.listed.add(value);
     }

@@ -20,9 +20,9 @@ export function searchInherited(store: SqliteStore, name: string, inherited: Inh
   const options = { ...rules, after, liveAfter: through, liveBeforeMs: recentMs, bases: [] };
   const { writes, removal, waitMs } = isAlone ? nothing : search(store, name, options);
   // A follower that catches up gets a new document in one piece, with the edits that have met in it at the writer.
-  const isCaughtUp =
-    first?.segments?.[0]?.source === "repair" && first.sequence <= through && first.arrivedMs >= recentMs;
-  const inFirst = isCaughtUp ? recordCreation(store, name, { incarnation: row.incarnation }, rules) : [];
+  // It may pass that piece on as a broadcast, so the row's source says nothing.
+  const isRecent = first !== undefined && first.sequence <= through && first.arrivedMs >= recentMs;
+  const inFirst = isRecent ? recordCreation(store, name, { incarnation: row.incarnation }, rules) : [];
   return { ...nothing, writes: [...inFirst, ...writes], waitMs, ...(removal && { removal }) };
 }
 

@@ -8,7 +8,7 @@ import { SqliteStore } from "../../../src/store/sqlite-store.ts";
 import { AWAIT_DEMOTION_SEARCH, schedulerOf, withDelays } from "../../delays.ts";
 import { rootsEqual, settle, startPeer, temporaryFolder, until } from "../../peers.ts";
 import { connectSynced } from "../../stock-client.ts";
-import { MARKDOWN, PLAN, contentOf, offlineUser, patch, removeRoof, textsOf, typing } from "./outage.ts";
+import { MARKDOWN, PLAN, contentOf, cut, offlineUser, patch, removeRoof, textsOf, typing } from "./outage.ts";
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -162,6 +162,20 @@ describe("a promoted follower", () => {
     await writer.close();
     await standby.setRole("writer");
     expect(await valuesOf(standby)).toEqual(["leaking", "sold"]);
+  });
+
+  it("[CNF34] searches a document that its upstream follower has caught up on", async () => {
+    const writer = await startWriter();
+    const middle = await follow(writer);
+    const last = await follow(middle);
+    await settle(writer, middle, last);
+    await cut([writer]);
+    await clash(writer);
+    await writer.pauseLinks(false);
+    await replicated(writer, middle, last);
+    for (const peer of [writer, middle]) await peer.close();
+    await last.setRole("writer");
+    expect(await valuesOf(last)).toEqual(["leaking", "sold"]);
   });
 
   it("[CNF34] lists no conflict twice, and none that was dismissed or restored", async () => {
