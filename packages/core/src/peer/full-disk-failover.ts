@@ -13,7 +13,7 @@ import type { SessionSockets } from "../sessions/session-sockets.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 
 /** Clients and anonymous health checks see this text. */
-export const DISK_FULL = "this peer's disk is full, and it lacks changes that another peer has";
+const DISK_FULL = "this peer's disk is full, and it lacks changes that another peer has";
 
 const POLL_MS = 500;
 /** A failed commit counts for at least this long, because a small write can succeed between two that fail. */
