@@ -12,6 +12,7 @@ import type { CopyResult } from "../api/copy.ts";
 import type { KeptVersion } from "../api/versions.ts";
 import type { PeerArchive } from "../archive/peer-archive.ts";
 import { AuthorRecorder } from "../features/authors/author-recorder.ts";
+import { atMost } from "../base/concurrency/at-most.ts";
 import { NameLocks } from "../base/concurrency/name-locks.ts";
 import type { Problems } from "../base/monitoring/problems.ts";
 import { NO_EVIDENCE } from "../companions/row-marks.ts";
@@ -107,7 +108,7 @@ export class Features {
   readonly rows: PeerRows | undefined;
   readonly revocations: Revocations;
   readonly uploads: UnfinishedUploads;
-  readonly #shared: RenameParts & Pick<FeatureParts, "host" | "store">;
+  readonly #shared: RenameParts & Pick<FeatureParts, "host" | "store" | "options" | "isFollower">;
   readonly #roleChanges = new NameLocks();
   readonly #closing = new AbortController();
   readonly tasks: TaskRunner;
@@ -245,16 +246,22 @@ export class Features {
     if (fact.kind === "role") this.rows?.followRole().catch(() => undefined);
   }
 
-  /** A follower cannot write author records, so a writer first stops taking edits, and records those that it has. */
+  /** A follower cannot record conflicts or authors, so a writer first refuses users' edits, and records those that are due. */
   setRole(role: Role): Promise<void> {
     const ask = async (preparing: Pick<SetRole, "isPreparing">): Promise<void> => {
       const { requests } = this.#shared.host;
       const { failure } = await requests.ask<RoleSet>((request) => ({ type: "set-role", request, role, ...preparing }));
       if (failure !== undefined) throw new YarrowError(failure.code, failure.detail);
     };
-    if (!this.authors.isEnabled) return ask({});
     return this.#roleChanges.hold("", undefined, async () => {
-      if (role === "follower") await ask({ isPreparing: true }).then(() => this.flush());
+      if (role === "follower" && !this.#shared.isFollower()) {
+        await ask({ isPreparing: true });
+        await atMost(this.#shared.options.delays.demotionSearchMs, this.conflicts.finish());
+        await this.flush();
+        this.#closing.signal.throwIfAborted();
+        this.conflicts.noteDemotion();
+        this.queue.writeMarks();
+      }
       await ask({});
     });
   }
