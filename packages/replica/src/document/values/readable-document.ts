@@ -10,6 +10,7 @@ import { nestedKind } from "./infer-kind.ts";
 import { isLexicalLeaf, startsLexicalText } from "./lexical.ts";
 import { applyParts, loadDoc } from "./load-doc.ts";
 import { jsonValue, rootKinds, rootValue } from "./read-roots.ts";
+import { ShownAttributes } from "./shown-attributes.ts";
 import type { SharedType } from "./type-name.ts";
 import { TYPE_DEPTH_MAX } from "../encoding/update-limits.ts";
 
@@ -20,6 +21,13 @@ export interface ReadableContent {
   readonly kinds: string;
   /** Every string in the document, one per line, sorted by root and key. XML tags are left out. */
   readonly text: string;
+  /** The attributes of rich text that a reader sees or follows, one per line. */
+  readonly attributes: string;
+}
+
+interface Strings {
+  readonly lines: string[];
+  readonly attributes: ShownAttributes;
 }
 
 /** The strings of a decoded value, and its greatest depth. */
@@ -47,7 +55,8 @@ export class ReadableDocument {
     const key = JSON.stringify(name);
     const found: Found = { lines: [], depth: 0 };
     const body = `{${key}:${writeDecoded(root, found, 1)}}`;
-    return found.depth > TYPE_DEPTH_MAX ? undefined : { body, kinds: `{${key}:"map"}`, text: found.lines.join("\n") };
+    if (found.depth > TYPE_DEPTH_MAX) return undefined;
+    return { body, kinds: `{${key}:"map"}`, text: found.lines.join("\n"), attributes: "" };
   }
 
   /** Applies later updates. Duplicates are harmless. */
@@ -58,17 +67,22 @@ export class ReadableDocument {
   read(): ReadableContent {
     const bodies: string[] = [];
     const kinds: string[] = [];
-    const lines: string[] = [];
+    const strings: Strings = { lines: [], attributes: new ShownAttributes() };
     for (const [name, kind] of [...rootKinds(this.#doc)].sort(byKey)) {
       const root = this.#doc.share.get(name);
       if (root === undefined) continue;
       const key = JSON.stringify(name);
       bodies.push(`${key}:${canonicalText(rootValue(root, kind))}`);
       kinds.push(`${key}:"${kind}"`);
-      if (kind === "map") collectEntries(root, lines, 1);
-      else collectSequence(root, lines, 1);
+      if (kind === "map") collectEntries(root, strings, 1);
+      else collectSequence(root, strings, 1);
     }
-    return { body: `{${bodies.join(",")}}`, kinds: `{${kinds.join(",")}}`, text: lines.join("\n") };
+    return {
+      body: `{${bodies.join(",")}}`,
+      kinds: `{${kinds.join(",")}}`,
+      text: strings.lines.join("\n"),
+      attributes: strings.attributes.text,
+    };
   }
 
   /** Frees its memory immediately. */
@@ -90,31 +104,42 @@ function writeDecoded(value: unknown, found: Found, depth: number): string {
   return canonicalText(jsonValue(value));
 }
 
-function collectType(type: SharedType, lines: string[], depth: number): void {
+function collectType(type: SharedType, strings: Strings, depth: number): void {
   if (depth > TYPE_DEPTH_MAX) return;
-  if (nestedKind(type) === "map") collectEntries(type, lines, depth);
-  else collectSequence(type, lines, depth);
+  if (nestedKind(type) === "map") collectEntries(type, strings, depth);
+  else collectSequence(type, strings, depth);
 }
 
-function collectEntries(type: SharedType, lines: string[], depth: number): void {
+function collectEntries(type: SharedType, strings: Strings, depth: number): void {
   for (const [, item] of [...type._map].sort(byKey)) {
     if (item.deleted) continue;
     // If an item holds several values, the last one is the key's value.
-    if (item.content instanceof Y.ContentType) collectType(item.content.type as SharedType, lines, depth + 1);
-    else collectValue(item.content.getContent().at(-1), lines);
+    if (item.content instanceof Y.ContentType) collectType(item.content.type as SharedType, strings, depth + 1);
+    else collectValue(item.content.getContent().at(-1), strings.lines);
   }
 }
 
 /** Adjacent characters form one line, regardless of formatting between them. */
-function collectSequence(type: SharedType, lines: string[], depth: number): void {
+function collectSequence(type: SharedType, strings: Strings, depth: number): void {
+  const { lines, attributes } = strings;
+  attributes.addElement(type);
   let run = "";
   const endRun = (): void => {
     if (run !== "") lines.push(run);
     run = "";
   };
+  /** The formats since the last content. The marks of a link can outlive its text, and then apply to nothing. */
+  let formats: Map<string, Y.ContentFormat> | undefined;
   for (let item = type._start; item !== null; item = item.right) {
     if (item.deleted) continue;
     const { content } = item;
+    if (content instanceof Y.ContentFormat) {
+      formats ??= new Map();
+      formats.set(content.key, content);
+      continue;
+    }
+    formats?.forEach((format) => attributes.addFormat(format));
+    formats = undefined;
     if (content instanceof Y.ContentString) run += content.str;
     else if (content instanceof Y.ContentType) {
       const inner = content.type as SharedType;
@@ -123,7 +148,7 @@ function collectSequence(type: SharedType, lines: string[], depth: number): void
       if (isRichText && startsLexicalText(inner)) continue;
       endRun();
       if (isRichText && isLexicalLeaf(inner)) continue;
-      collectType(inner, lines, depth + 1);
+      collectType(inner, strings, depth + 1);
     } else if (item.countable) {
       endRun();
       for (const value of content.getContent()) collectValue(value, lines);

@@ -1,0 +1,43 @@
+/**
+ * Collects the attributes of rich text that a reader sees or follows, such as a mention's label, a caption or a link's
+ * address. The others would add words such as `left` and `noopener` to every page.
+ */
+import type * as Y from "yjs";
+import type { SharedType } from "./type-name.ts";
+
+/** `link` is Quill's name, `altText` is Lexical's, and `latex` and `equation` hold formulas. */
+const NAMES = ["label", "name", "title", "caption", "alt", "altText", "latex", "equation", "href", "link", "url"];
+/** Lexical stores each property with two underscores. */
+const ELEMENT_KEYS = NAMES.flatMap((name) => [name, `__${name}`]);
+/** A media type or its end must follow, so that a caption such as "Data: 2024" is no address. */
+const DATA_ADDRESS = /^\s*data:(?:[\w.+-]+\/|[;,])/i;
+
+export class ShownAttributes {
+  readonly #values = new Set<string>();
+
+  /** Each distinct value on a line of its own, in the order in which they were added. */
+  get text(): string {
+    return [...this.#values].join("\n");
+  }
+
+  addElement({ _map: attributes }: SharedType): void {
+    if (attributes.size === 0) return;
+    for (const key of ELEMENT_KEYS) {
+      const item = attributes.get(key);
+      if (item !== undefined && !item.deleted) this.#add(item.content.getContent().at(-1));
+    }
+  }
+
+  /** A ProseMirror mark has an object of attributes. A Quill format is itself one. */
+  addFormat({ key, value }: Y.ContentFormat): void {
+    if (typeof value !== "object") {
+      if (NAMES.includes(key)) this.#add(value);
+    } else if (value !== null) {
+      for (const name of NAMES) this.#add((value as Record<string, unknown>)[name]);
+    }
+  }
+
+  #add(value: unknown): void {
+    if (typeof value === "string" && value !== "" && !DATA_ADDRESS.test(value)) this.#values.add(value);
+  }
+}
