@@ -15,6 +15,11 @@ export interface SearchOptions {
   readonly prefix?: string | undefined;
   /** Lets the last word of the text match every word that begins with it, as a search box needs. Default false. */
   readonly typeahead?: boolean | undefined;
+  /**
+   * Matches more, for a search box: other endings of a word, the part of the name after its last slash, and a record's
+   * integers. One of the words is then enough, and documents with more of them rank higher. Default false.
+   */
+  readonly loose?: boolean | undefined;
   /** The most results to return. Default 20, at most 100. */
   readonly limit?: number | undefined;
   /** How many results to skip, for paging. Default 0. */
@@ -37,7 +42,7 @@ export interface SearchResults {
 
 export interface SearchResult {
   readonly name: string;
-  /** The BM25 relevance score. Higher is better. Scores of different searches are not comparable. */
+  /** The relevance of the text (BM25) and the title. Higher is better. Scores of different searches are not comparable. */
   readonly score: number;
   /** An excerpt of up to about 200 characters. It is plain text, so display it as text and never as HTML. */
   readonly snippet: string;

@@ -63,7 +63,7 @@ const SIGNATURES: Readonly<Record<CheckedMethod, Signature>> = {
   waitFor: reads(1, ...WAIT),
   documents: reads(0, ...PAGE, "deleted"),
   changes: reads(0, "since", "prefix", "updates", "signal"),
-  search: reads(1, ...PAGE, ...WAIT, "offset", "typeahead"),
+  search: reads(1, ...PAGE, ...WAIT, "offset", "typeahead", "loose"),
   records: reads(0, ...WAIT, "prefix", "where", "sort", "fold"),
   writeRecords: writes(1, ...SAVE),
   keptEdits: reads(0, ...PAGE),

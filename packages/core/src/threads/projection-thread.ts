@@ -17,17 +17,23 @@ import type { Touch } from "../features/query/index-demand.ts";
 import { OpenDocuments } from "../features/query/open-documents.ts";
 import { PassPlanner } from "../features/query/pass-planner.ts";
 import type { Demand } from "../features/query/pass-planner.ts";
+import { shrinkProjection, wipeProjection } from "../features/query/projection-cleanup.ts";
+import type { Cleanup, Interlude } from "../features/query/projection-cleanup.ts";
 import type { ProjectionCommand, ProjectionReport, ProjectionSetup } from "../features/query/projection-message.ts";
-import { ProjectionTable, removeProjection, wipeProjection } from "../features/query/projection-table.ts";
+import { ProjectionTable, removeProjection } from "../features/query/projection-table.ts";
 import { Projector } from "../features/query/projector.ts";
-import { PROJECTION_PAUSED_HEAP_BYTES_MAX } from "../features/query/query-limits.ts";
+import { PROJECTION_PAUSED_HEAP_BYTES_MAX, READER_POLL_MS } from "../features/query/query-limits.ts";
 import type { TextIndex } from "../features/query/text-indexes.ts";
 import { takeDamaged } from "../store/damage/found-damage.ts";
 import { ReplicaSource } from "../store/connections/snapshots.ts";
 
 type ProjectionTenant = Tenant<ProjectionSetup, ProjectionCommand, ProjectionReport>;
 
-/** Runs one peer's passes. Each takes its own event loop turn, so that commands and other peers get theirs in between. */
+/**
+ * Runs one peer's passes, and the steps of its cleanups. Each takes its own event loop turn, so that commands and other
+ * peers get theirs in between. A command that arrives during a cleanup either leaves the file alone or abandons the cleanup,
+ * which then begins again.
+ */
 class PassRunner {
   readonly #tenant: ProjectionTenant;
   readonly #source: ReplicaSource;
@@ -36,6 +42,8 @@ class PassRunner {
   readonly #textIndexes: TextIndex[];
   readonly #budget: IndexBudget;
   readonly #planner: PassPlanner;
+  /** The touched documents that the next pass projects, and the number of the last touch. */
+  readonly #touched = new Set<string>();
   #lastTouch = 0;
   /** The end of the log at the last request to scrub or shrink. Neither begins before all of it is projected. */
   #cleansAfter: ArrivalSequence = 0;
@@ -44,11 +52,12 @@ class PassRunner {
   #build: number;
   #names: ServedNames;
   #scheduled: NodeJS.Immediate | undefined;
-  /** The current stage of scrubbing erased content, or undefined if none is requested. */
-  #wiping: "words" | "bytes" | undefined;
-  /** Whether the file should shrink, and the steps that remain if that has begun. */
-  #isShrinkDue = false;
-  #shrinking: ReturnType<ProjectionTable["shrink"]> | undefined;
+  #nextPoll: NodeJS.Timeout | undefined;
+  /** The requested cleanups that have not finished. */
+  readonly #requested = new Set<"wipe" | "shrink">();
+  #cleanup: Cleanup | undefined;
+  /** What the cleanup allows before its next step. */
+  #interlude: Interlude = "pass";
   /** Set while paused: whether a pass is due. */
   #paused: { isDue: boolean } | undefined;
   #fail: (error: unknown) => void = () => undefined;
@@ -79,6 +88,8 @@ class PassRunner {
     } finally {
       this.#caches.close();
       clearImmediate(this.#scheduled);
+      clearTimeout(this.#nextPoll);
+      this.#abandonCleanup();
       this.#closeTable();
       this.#source.close();
     }
@@ -89,38 +100,43 @@ class PassRunner {
     if (command.kind === "pause") return void setImmediate(() => this.#attempt(() => this.#pause()));
     if (command.kind === "resume") return this.#resume();
     if (command.kind === "discard") {
+      this.#abandonCleanup();
       this.#closeTable();
       return removeProjection(this.#tenant.setup.folder);
     }
     if (command.kind === "rebuild") {
+      this.#abandonCleanup();
       this.#build = command.build;
       this.#names = new ServedNames(command.scope);
       this.#projector = undefined;
       this.#opened().clear();
-    } else if (command.kind === "wipe") this.#wiping = "words";
-    else if (command.kind === "shrink") this.#isShrinkDue = true;
-    else if (command.kind === "fill") this.#textIndexes.push(command.index);
-    else this.#follow(command.touched, command.demand);
-    if (command.kind === "wipe" || command.kind === "shrink") {
-      this.#cleansAfter = this.#source.lastSequence();
-      this.#planner.hurry(this.#cleansAfter);
-    }
+    } else if (command.kind === "fill") this.#textIndexes.push(command.index);
+    else if (command.kind === "follow") this.#follow(command.touched, command.demand);
+    else this.#request(command.kind);
     this.#schedule();
   }
 
   #follow(touched: readonly Touch[], demand: Demand): void {
     for (const [name, number] of touched.filter(([, each]) => each > this.#lastTouch)) {
-      this.#opened().touch(name);
+      this.#touched.add(name);
       this.#lastTouch = Math.max(this.#lastTouch, number);
     }
     this.#planner.demand(demand);
   }
 
+  #request(cleanup: "wipe" | "shrink"): void {
+    // A scrubbing that has begun would miss the latest erasure.
+    if (cleanup === "wipe") this.#abandonCleanup();
+    this.#requested.add(cleanup);
+    this.#cleansAfter = this.#source.lastSequence();
+    this.#planner.hurry(this.#cleansAfter);
+  }
+
   #schedule(): void {
     this.#scheduled ??= setImmediate(() => {
       this.#scheduled = undefined;
-      if (this.#paused === undefined) this.#attempt(() => this.#pass());
-      else this.#paused.isDue = true;
+      if (this.#paused !== undefined) this.#paused.isDue = true;
+      else this.#attempt(() => (this.#interlude === "pass" ? this.#pass() : this.#clean()));
     });
   }
 
@@ -141,6 +157,9 @@ class PassRunner {
   #pass(): void {
     const started = performance.now();
     const projector = this.#opened();
+    const table = this.#table!;
+    for (const name of this.#touched) projector.touch(name);
+    this.#touched.clear();
     const usedMs = processorMs();
     const { position, purpose, more, ...progress } = projector.pass(this.#planner);
     if (purpose === "small" || purpose === "large") this.#budget.spend(purpose, processorMs() - usedMs);
@@ -155,35 +174,48 @@ class PassRunner {
       damaged: takeDamaged(),
       ms: performance.now() - started,
       sweptThrough,
-      unfilled: this.#table!.textIndexes.unfilled,
+      unfilled: table.textIndexes.unfilled,
+      upgradeTasks: table.upgradeTasks.pending,
       done: !more,
     });
     if (more || isFilling) this.#schedule();
-    const mayClean = sweptThrough === undefined && sequence >= this.#cleansAfter;
-    if (mayClean) this.#wipe();
-    if (mayClean || this.#shrinking !== undefined) this.#shrink();
+    if (sweptThrough === undefined && sequence >= this.#cleansAfter) this.#cleanup ??= this.#dueCleanup(table);
+    this.#clean();
   }
 
-  /** Takes one step after each pass, so that the index stays current meanwhile. */
-  #shrink(): void {
-    if (!this.#isShrinkDue || this.#table === undefined) return;
-    const step = (this.#shrinking ??= this.#table.shrink()).next();
-    if (step.done !== true) return this.#schedule();
-    this.#isShrinkDue = false;
-    this.#shrinking = undefined;
-    this.#tenant.report({ kind: "shrunk", failure: step.value });
+  #dueCleanup(table: ProjectionTable): Cleanup | undefined {
+    if (this.#requested.has("wipe") || table.upgradeTasks.pending.has("scrub")) return this.#wipe(table);
+    return this.#requested.has("shrink") ? this.#shrink(table) : undefined;
   }
 
-  #wipe(): void {
-    if (this.#wiping === undefined || this.#table === undefined) return;
-    if (this.#wiping === "words") this.#table.mergeIndex();
-    this.#wiping = "bytes";
-    if (!this.#table.emptyLog()) return this.#schedule();
-    this.#closeTable();
-    wipeProjection(this.#tenant.setup.folder);
-    this.#wiping = undefined;
-    this.#tenant.report({ kind: "wiped" });
-    this.#schedule();
+  *#wipe(table: ProjectionTable): Cleanup {
+    yield* wipeProjection(this.#tenant.setup.folder, table, () => this.#closeTable());
+    this.#opened();
+    this.#table!.upgradeTasks.finish("scrub");
+    if (this.#requested.delete("wipe")) this.#tenant.report({ kind: "wiped" });
+  }
+
+  *#shrink(table: ProjectionTable): Cleanup {
+    const failure = yield* shrinkProjection(table);
+    this.#requested.delete("shrink");
+    this.#tenant.report({ kind: "shrunk", failure });
+  }
+
+  /** Takes one step of the cleanup, if there is one. */
+  #clean(): void {
+    if (this.#cleanup === undefined) return;
+    const step = this.#cleanup.next();
+    if (step.done === true) this.#cleanup = undefined;
+    this.#interlude = step.done === true ? "pass" : step.value;
+    clearTimeout(this.#nextPoll);
+    if (this.#interlude === "wait") this.#nextPoll = setTimeout(() => this.#schedule(), READER_POLL_MS);
+    else this.#schedule();
+  }
+
+  #abandonCleanup(): void {
+    this.#cleanup?.return();
+    this.#cleanup = undefined;
+    this.#interlude = "pass";
   }
 
   #opened(): Projector {
@@ -208,7 +240,6 @@ class PassRunner {
     this.#documents.clear();
     this.#table?.close();
     this.#table = undefined;
-    this.#shrinking = undefined;
     this.#projector = undefined;
   }
 

@@ -2,10 +2,12 @@
 import { describe, expect, it } from "vitest";
 import { LONG } from "@yarrow/testing/rounds";
 import { SEARCH_TEXT_LENGTH_MAX, SNIPPET_LENGTH } from "../../src/features/query/query-limits.ts";
-import { snippetOf } from "../../src/features/query/snippet.ts";
+import { snippetOf as snippetOfTerms } from "../../src/features/query/snippet.ts";
+import { phrasesOf } from "../../src/features/query/words.ts";
 import { startPeer } from "../peers.ts";
 import { startTenants, write } from "./prefix-tenants.ts";
 
+const snippetOf = (text, search) => snippetOfTerms(text, phrasesOf(search).flat());
 const marked = ({ snippet, highlights }) => highlights.map(({ start, end }) => snippet.slice(start, end));
 
 async function writeAll(peer, texts) {

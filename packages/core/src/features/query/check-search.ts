@@ -7,12 +7,12 @@ import type { Search } from "./run-search.ts";
 
 /** Throws YARROW_CONFIG_INVALID. */
 export function checkSearch(text: string, options: SearchOptions): Search {
-  const { typeahead = false, prefix = "", limit = SEARCH_RESULTS, offset = 0 } = options;
-  if (typeof typeahead !== "boolean") throw new YarrowError("YARROW_CONFIG_INVALID", "typeahead must be true or false");
+  const { typeahead = false, loose = false, prefix = "", limit = SEARCH_RESULTS, offset = 0 } = options;
   const start = checkText(prefix, NAME_BYTES_MAX, "prefix");
   return {
     text: checkText(text, SEARCH_TEXT_LENGTH_MAX, "the search text"),
-    typeahead,
+    typeahead: checkFlag(typeahead, "typeahead"),
+    loose: checkFlag(loose, "loose"),
     prefix: start,
     end: endOfPrefix(start),
     limit: within(limit, 1, SEARCH_RESULTS_MAX, "limit"),
@@ -28,4 +28,9 @@ export function within(value: number, min: number, max: number, name: string): n
 export function checkText(text: string, lengthMax: number, name: string): string {
   if (typeof text === "string" && text.length <= lengthMax) return text.toWellFormed();
   throw new YarrowError("YARROW_CONFIG_INVALID", `${name} must be a string of at most ${lengthMax} characters`);
+}
+
+function checkFlag(value: boolean, name: string): boolean {
+  if (typeof value === "boolean") return value;
+  throw new YarrowError("YARROW_CONFIG_INVALID", `${name} must be true or false`);
 }

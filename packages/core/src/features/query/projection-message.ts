@@ -4,6 +4,7 @@ import type { NameScope } from "../../scopes/served-names.ts";
 import type { BudgetMemory } from "./index-budget.ts";
 import type { Touch } from "./index-demand.ts";
 import type { Demand, PrefixSequences } from "./pass-planner.ts";
+import type { UpgradeTask } from "./projection-upgrade.ts";
 import type { TextIndex, Unfilled } from "./text-indexes.ts";
 
 export interface ProjectionSetup {
@@ -62,6 +63,7 @@ export type ProjectionReport =
       /** The document id that the initial build has reached. Undefined once the projection is complete. */
       readonly sweptThrough: DocumentId | undefined;
       readonly unfilled: Unfilled;
+      readonly upgradeTasks: ReadonlySet<UpgradeTask>;
       readonly lastDocument: DocumentId;
       readonly done: boolean;
     }

@@ -1,9 +1,9 @@
 /**
- * The schema of `query.db`. Queries read `documents` and `documents_fts`, which docs/guides/sql.md describes. Searches read
- * `search_index`, which has the terms of `words.ts`. `field_values` is described in `field-index.ts`.
- * `projection` records how far the file has caught up. `text-indexes.ts` decides when the full-text indexes are filled.
+ * The schema of `query.db`. Queries read `documents` and `documents_fts`, which docs/guides/sql.md describes.
+ * `field_values` is described in `field-index.ts`. `projection` records how far the file has caught up.
+ * `text-indexes.ts` decides when the full-text indexes are filled.
  *
- * A file of another version is not migrated but rebuilt from the stored documents.
+ * A file of another version is rebuilt from the stored documents, unless `projection-upgrade.ts` can keep its rows.
  */
 import { keysOf } from "@yarrow/content/where";
 import { INDEX_BUFFER_BYTES } from "./query-limits.ts";
@@ -11,16 +11,44 @@ import { INDEX_BUFFER_BYTES } from "./query-limits.ts";
 export const PROJECTION_FILE = "query.db";
 
 /** Increase this when the tables change, or when `ReadableDocument` or `words.ts` gives a different result. */
-export const PROJECTION_VERSION = 4;
+export const PROJECTION_VERSION = 5;
+
+/**
+ * - `search_index` has the terms of `words.ts` for each document's text and its row in `shown_attributes`, if it has one.
+ * - `search_fields` has those of `search-fields.ts`, and `search_keys` indexes the name and the integers among them. It is
+ *   an index of its own, so that changing a number does not index the text again. Both are filled with `search_index`.
+ *
+ * One index cannot serve both SQL and searches. SQL's `snippet` and `highlight` need an index of the original text, and
+ * the driver cannot register a tokenizer.
+ */
+export const TEXT_SCHEMA: string = `
+CREATE VIRTUAL TABLE documents_fts USING fts5 (
+  name UNINDEXED, text, content = 'documents', content_rowid = 'id', tokenize = 'unicode61 remove_diacritics 2'
+);
+
+CREATE TABLE shown_attributes (id INTEGER PRIMARY KEY, attributes TEXT NOT NULL) STRICT;
+
+CREATE TABLE search_fields (
+  id INTEGER PRIMARY KEY,
+  name_terms TEXT NOT NULL,
+  title_terms TEXT NOT NULL,
+  integers TEXT NOT NULL
+) STRICT;
+
+CREATE VIRTUAL TABLE search_index USING fts5 (terms, content = '', contentless_delete = 1, tokenize = 'ascii');
+CREATE VIRTUAL TABLE search_keys USING fts5 (terms, content = '', contentless_delete = 1, tokenize = 'ascii');
+
+INSERT INTO documents_fts (documents_fts, rank) VALUES ('hashsize', ${INDEX_BUFFER_BYTES});
+INSERT INTO search_index (search_index, rank) VALUES ('hashsize', ${INDEX_BUFFER_BYTES});
+
+CREATE TABLE upgrade_tasks (name TEXT NOT NULL) STRICT;
+`;
 
 /**
  * The large columns come last, so that reading the small ones does not have to skip over them. The table rejects a body
  * that SQLite cannot parse as JSON, because one such row would fail every query that looks into bodies.
- *
- * One index cannot serve both purposes. SQL's `snippet` and `highlight` need an index of the original text, and the
- * driver cannot register a tokenizer.
  */
-export const PROJECTION_SCHEMA = `
+export const PROJECTION_SCHEMA: string = `
 CREATE TABLE documents (
   id INTEGER PRIMARY KEY,
   name TEXT NOT NULL UNIQUE,
@@ -45,16 +73,7 @@ CREATE TABLE field_values (
   id INTEGER NOT NULL,
   PRIMARY KEY (folder, path, key, name)
 ) STRICT, WITHOUT ROWID;
-
-CREATE VIRTUAL TABLE documents_fts USING fts5 (
-  name UNINDEXED, text, content = 'documents', content_rowid = 'id', tokenize = 'unicode61 remove_diacritics 2'
-);
-
-CREATE VIRTUAL TABLE search_index USING fts5 (terms, content = '', contentless_delete = 1, tokenize = 'ascii');
-
-INSERT INTO documents_fts (documents_fts, rank) VALUES ('hashsize', ${INDEX_BUFFER_BYTES});
-INSERT INTO search_index (search_index, rank) VALUES ('hashsize', ${INDEX_BUFFER_BYTES});
-
+${TEXT_SCHEMA}
 CREATE TABLE projection (
   id INTEGER PRIMARY KEY CHECK (id = 1),
   cursor TEXT NOT NULL,

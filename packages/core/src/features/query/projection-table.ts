@@ -4,7 +4,6 @@ import path from "node:path";
 import Database from "better-sqlite3";
 import type { ArrivalSequence, DocumentId, DocumentRow, ReadableContent } from "@yarrow/replica";
 import { removeSync } from "../../base/files/held-files.ts";
-import { FreeSpaceScrubber } from "../../store/scrubbing/free-space-scrub.ts";
 import { sharePageCache } from "../../store/connections/shared-page-cache.ts";
 import {
   convertToIncremental,
@@ -14,9 +13,11 @@ import {
 } from "../../store/disk-space/vacuum.ts";
 import { createDataFile } from "../../base/files/private-file.ts";
 import { FieldValues, indexedPaths, replaceIndexes } from "./field-index.ts";
+import { FULL_TEXT_TABLES, compactIndexes, purgeIndexes } from "./index-merge.ts";
 import { PROJECTION_FILE, PROJECTION_SCHEMA, PROJECTION_VERSION } from "./projection-schema.ts";
-import { TEXT_INDEXES, TextIndexes, markUnfilled, readVersion } from "./text-indexes.ts";
-import type { DocumentText } from "./text-indexes.ts";
+import { UPGRADABLE_VERSION, UpgradeTasks, upgradeSchema } from "./projection-upgrade.ts";
+import { CLEANUP_STEP_PAGES } from "./query-limits.ts";
+import { TextIndexes, markUnfilled, readVersion } from "./text-indexes.ts";
 import { hasDictionaries } from "./words.ts";
 
 /**
@@ -46,36 +47,35 @@ export type ProjectionError = "too large" | "damaged" | "unreadable";
 /** The write-ahead log is truncated to this size after a checkpoint. */
 const JOURNAL_BYTES_MAX = 64 * 1024 * 1024;
 const BUSY_TIMEOUT_MS = 5_000;
-/** The pages that one transaction merges or frees while the file shrinks. Its log is all the space that this needs. */
-const SHRINK_STEP_PAGES = 256;
-
-const TOO_FULL = "the disk is too full. Stop the peer and delete the file, which the next query rebuilds.";
 
 export class ProjectionTable {
   readonly textIndexes: TextIndexes;
+  readonly upgradeTasks: UpgradeTasks;
   readonly #database: Database.Database;
-  readonly #find: Database.Statement<[number], DocumentText>;
   readonly #sequenceOf: Database.Statement<[number], number>;
   readonly #write: Database.Statement;
   readonly #remove: Database.Statement;
+  readonly #writeAttributes: Database.Statement<[DocumentId, string]>;
+  readonly #removeAttributes: Database.Statement<[DocumentId]>;
   readonly #moveTo: Database.Statement;
   readonly #releaseCache: () => void;
   #fields: FieldValues;
   #position: ProjectionPosition | undefined;
 
-  /** Opens the file, and recreates it if it has another version. Throws SQLite's error if it is damaged. */
+  /** Opens the file, and upgrades or recreates it if it has another version. Throws SQLite's error if it is damaged. */
   constructor(folder: string) {
     const file = path.join(folder, PROJECTION_FILE);
     let database = open(file);
     const { version, hasUnfilled } = readVersion(database);
-    if (version !== storedVersion()) {
+    if (Math.abs(version) === UPGRADABLE_VERSION) {
+      changeSchema(database, () => upgradeSchema(database, storedVersion()));
+    } else if (version !== storedVersion()) {
       database.close();
       removeProjection(folder);
       database = open(file);
-      createSchema(database, version !== 0 && !hasUnfilled);
+      changeSchema(database, () => createSchema(database, version !== 0 && !hasUnfilled));
     }
     this.#database = database;
-    this.#find = database.prepare("SELECT id, name, text FROM documents WHERE id = ?");
     this.#sequenceOf = database.prepare<[number], number>("SELECT sequence FROM documents WHERE id = ?").pluck();
     this.#write = database.prepare(
       `INSERT INTO documents (id, name, incarnation, fingerprint, bytes, changed_at, sequence, error, kinds, body, text)
@@ -85,7 +85,10 @@ export class ProjectionTable {
          kinds = excluded.kinds, body = excluded.body, text = excluded.text`,
     );
     this.#remove = database.prepare("DELETE FROM documents WHERE id = ?");
+    this.#writeAttributes = database.prepare("INSERT OR REPLACE INTO shown_attributes VALUES (?, ?)");
+    this.#removeAttributes = database.prepare("DELETE FROM shown_attributes WHERE id = ?");
     this.textIndexes = new TextIndexes(database);
+    this.upgradeTasks = new UpgradeTasks(database);
     this.#moveTo = database.prepare(
       "INSERT OR REPLACE INTO projection (id, cursor, sequence, swept_through) VALUES (1, ?, ?, ?)",
     );
@@ -114,7 +117,7 @@ export class ProjectionTable {
   }
 
   nameOf(id: DocumentId): string | undefined {
-    return this.#find.get(id)?.name;
+    return this.textIndexes.read(id)?.name;
   }
 
   /**
@@ -126,20 +129,21 @@ export class ProjectionTable {
     const [fingerprint, bytes] = [Buffer.from(row.fingerprint).toString("hex"), row.headBytes + row.tailBytes];
     const readable = typeof content === "string" ? undefined : content;
     const error = typeof content === "string" ? content : row.quarantined ? "incomplete" : null;
-    const text = readable?.text ?? "";
-    const before = this.#find.get(id);
-    const { kinds = null, body = null } = readable ?? {};
+    const before = this.textIndexes.read(id);
+    const { kinds = null, body = null, text = "", attributes = "" } = readable ?? {};
     const fields = before && this.#fields.read(id);
     this.#write.run(id, name, incarnation, fingerprint, bytes, lastArrivalMs, lastSequence, error, kinds, body, text);
     this.#fields.update(id, fields, this.#fields.read(id));
-    this.textIndexes.update(id, before, { id, name, text });
+    if (attributes !== (before?.attributes ?? "")) this.#setAttributes(id, attributes);
+    this.textIndexes.update(id, before, { name, text, attributes });
   }
 
   remove(id: DocumentId): void {
-    const before = this.#find.get(id);
+    const before = this.textIndexes.read(id);
     if (before === undefined) return;
     this.textIndexes.update(id, before, undefined);
     this.#fields.update(id, this.#fields.read(id), undefined);
+    this.#removeAttributes.run(id);
     this.#remove.run(id);
   }
 
@@ -165,49 +169,41 @@ export class ProjectionTable {
 
   /** Removes all rows. */
   clear(): void {
-    this.#commandIndexes("delete-all");
-    this.#database.exec("DELETE FROM documents; DELETE FROM field_values; DELETE FROM projection;");
+    for (const table of FULL_TEXT_TABLES) this.#database.exec(`INSERT INTO ${table} (${table}) VALUES ('delete-all')`);
+    for (const table of ["documents", "field_values", "shown_attributes", "search_fields", "projection"])
+      this.#database.exec(`DELETE FROM ${table}`);
     this.#position = undefined;
   }
 
-  /** Merges the full-text indexes. Removed words stay in their segments until they are merged. */
-  mergeIndex(): void {
-    this.#commandIndexes("optimize");
+  /** See {@link purgeIndexes}. */
+  purgeIndexes(): Generator<void, boolean, void> {
+    return purgeIndexes(this.#database);
   }
 
   /**
-   * Drops removed words from the indexes and returns free pages to the file system. It yields between transactions, and
-   * returns the reason if free space remains.
+   * Merges the indexes and returns free pages to the file system. It yields between transactions, and needs space only
+   * for the log of one. Returns false if the disk is too full to convert a file of an earlier release for this.
    */
-  *shrink(): Generator<void, string | undefined, void> {
+  *shrink(): Generator<void, boolean, void> {
     const database = this.#database;
-    const changes = database.prepare<[], number>("SELECT total_changes()").pluck();
-    try {
-      for (const index of TEXT_INDEXES) {
-        // A negative count starts a merge of all segments. A step with fewer than two changes found nothing to do.
-        for (let pages = -SHRINK_STEP_PAGES; ; pages = SHRINK_STEP_PAGES) {
-          const before = changes.get()!;
-          database.exec(`INSERT INTO ${index} (${index}, rank) VALUES ('merge', ${pages})`);
-          if (changes.get()! - before < 2) break;
-          yield this.#checkpoint();
-        }
-      }
-      if (!isIncremental(database) && !convertToIncremental(database)) return TOO_FULL;
-      for (let left = countFreePages(database); left > 0; left -= SHRINK_STEP_PAGES) {
-        database.exec(`PRAGMA incremental_vacuum(${SHRINK_STEP_PAGES})`);
-        yield this.#checkpoint();
-      }
-      return this.emptyLog() ? undefined : "a query is reading it. Compact again when that has finished.";
-    } catch (error) {
-      if (error instanceof Database.SqliteError && error.code === "SQLITE_FULL") return TOO_FULL;
-      throw error;
+    for (const _ of compactIndexes(database)) yield this.#checkpoint();
+    if (!isIncremental(database) && !convertToIncremental(database)) return false;
+    for (let left = countFreePages(database); left > 0; left -= CLEANUP_STEP_PAGES) {
+      database.exec(`PRAGMA incremental_vacuum(${CLEANUP_STEP_PAGES})`);
+      yield this.#checkpoint();
     }
+    return true;
   }
 
-  /** Checkpoints and truncates the write-ahead log. Returns false while a query still reads an older snapshot. */
+  /** Checkpoints and truncates the write-ahead log. Returns false at once while a query still uses it. */
   emptyLog(): boolean {
-    const [row] = this.#database.pragma("wal_checkpoint(truncate)") as { readonly busy: number }[];
-    return row?.busy === 0;
+    this.#database.pragma("busy_timeout = 0");
+    try {
+      const [row] = this.#database.pragma("wal_checkpoint(truncate)") as { readonly busy: number }[];
+      return row?.busy === 0;
+    } finally {
+      this.#database.pragma(`busy_timeout = ${BUSY_TIMEOUT_MS}`);
+    }
   }
 
   close(): void {
@@ -219,8 +215,9 @@ export class ProjectionTable {
     this.#database.pragma("wal_checkpoint(passive)");
   }
 
-  #commandIndexes(command: "delete-all" | "optimize"): void {
-    for (const index of TEXT_INDEXES) this.#database.exec(`INSERT INTO ${index} (${index}) VALUES ('${command}')`);
+  #setAttributes(id: DocumentId, attributes: string): void {
+    if (attributes === "") this.#removeAttributes.run(id);
+    else this.#writeAttributes.run(id, attributes);
   }
 
   #readPosition(): ProjectionPosition | undefined {
@@ -243,38 +240,19 @@ export function removeProjection(folder: string): void {
   for (const suffix of ["", "-wal", "-shm"]) removeSync(path.join(folder, PROJECTION_FILE + suffix), { force: true });
 }
 
-/**
- * Overwrites the free space that may still contain removed content. VACUUM is avoided because it needs disk space for
- * two more copies. The file must be closed and its write-ahead log empty.
- */
-export function wipeProjection(folder: string): void {
-  if (!wipeFile(path.join(folder, PROJECTION_FILE))) removeProjection(folder);
-}
-
-/** Returns false if this file's format does not allow scrubbing. */
-function wipeFile(name: string): boolean {
-  const file = fs.openSync(name, "r+");
-  try {
-    const leftovers = new FreeSpaceScrubber(file);
-    if (!leftovers.isFit) return false;
-    leftovers.wipe([], 1, Infinity);
-    fs.fdatasyncSync(file);
-    return true;
-  } finally {
-    fs.closeSync(file);
-  }
-}
-
 /** Closes the database if this fails, as it does on a full disk. The thread lives on for other peers. */
-function createSchema(database: Database.Database, keepsTextIndexes: boolean): void {
+function changeSchema(database: Database.Database, change: () => void): void {
   try {
-    database.exec(`BEGIN; ${PROJECTION_SCHEMA} PRAGMA user_version = ${storedVersion()}`);
-    if (!keepsTextIndexes) markUnfilled(database);
-    database.exec("COMMIT");
+    database.transaction(change).immediate();
   } catch (error) {
     database.close();
     throw error;
   }
+}
+
+function createSchema(database: Database.Database, keepsTextIndexes: boolean): void {
+  database.exec(`${PROJECTION_SCHEMA} PRAGMA user_version = ${storedVersion()}`);
+  if (!keepsTextIndexes) markUnfilled(database);
 }
 
 function open(file: string): Database.Database {

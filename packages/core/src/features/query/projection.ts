@@ -24,6 +24,7 @@ import { sharedBudgetMemory } from "./index-budget.ts";
 import { IndexDemand } from "./index-demand.ts";
 import type { CatchUp } from "./index-demand.ts";
 import type { Progress, ProjectionCommand, ProjectionReport, ProjectionSetup } from "./projection-message.ts";
+import type { UpgradeTask } from "./projection-upgrade.ts";
 import {
   DEFERRAL_MS_MAX,
   OVERDUE_SHARE,
@@ -34,6 +35,7 @@ import {
   PROJECTION_RETRY_MIN_MS,
   PROJECTION_STUCK_MS,
 } from "./query-limits.ts";
+import { TEXT_INDEXES } from "./text-indexes.ts";
 import type { TextIndex, Unfilled } from "./text-indexes.ts";
 
 export interface ProjectionOptions {
@@ -65,6 +67,7 @@ export class Projection {
   /** The full-text indexes that have been asked for. */
   readonly #textIndexes = new Set<TextIndex>();
   #unfilled: Unfilled = new Map();
+  #upgradeTasks: ReadonlySet<UpgradeTask> = new Set();
   #lastDocument: DocumentId = 0;
   #tenancy: Tenancy<ProjectionCommand> | undefined;
   /** Resolves when no earlier tenancy uses the folder any more. */
@@ -136,7 +139,7 @@ export class Projection {
   }
 
   get state(): ProjectionState {
-    return this.stateFor([...this.#textIndexes]);
+    return this.stateFor(TEXT_INDEXES.filter((index) => this.#textIndexes.has(index) || this.#upgradeTasks.has(index)));
   }
 
   /** The state for a query that reads these full-text indexes. Filling one counts as building. */
@@ -260,6 +263,7 @@ export class Projection {
     const { state } = this;
     if (state.state === "failing") return `retrying after a failure (${state.detail})`;
     if (state.state === "building") return "building the index for queries";
+    if (this.#upgradeTasks.has("scrub")) return "scrubbing free space";
     return this.#following || this.#isBehind() ? "indexing recent writes" : undefined;
   }
 
@@ -388,6 +392,7 @@ export class Projection {
     this.#demand.confirm(sequence, report.reached, report.lastTouch);
     this.#marks.projected(sequence, performance.now());
     this.#unfilled = unfilled;
+    this.#upgradeTasks = report.upgradeTasks;
     this.#lastDocument = lastDocument;
     this.#state =
       sweptThrough === undefined

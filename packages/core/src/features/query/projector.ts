@@ -36,6 +36,7 @@ import type { ReplicaSource } from "../../store/connections/snapshots.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import { StaleDocuments } from "./stale-documents.ts";
 import type { StaleKind } from "./stale-documents.ts";
+import { TEXT_INDEXES } from "./text-indexes.ts";
 import type { TextIndex } from "./text-indexes.ts";
 
 export interface Pass extends Outcome {
@@ -81,6 +82,8 @@ export class Projector {
   #stale: StaleDocuments;
   #lastDocument: DocumentId = 0;
   #cacheMisses = 0;
+  /** After an upgrade: the last document that has been touched in order to read its attributes. */
+  #rereadThrough: DocumentId = 0;
 
   constructor(
     source: ReplicaSource,
@@ -125,7 +128,9 @@ export class Projector {
     const moved = position.sequence !== before.sequence || position.sweptThrough !== before.sweptThrough;
     if (loaded.size > 0 || moved || before !== this.#table.position) {
       this.#table.transaction(() => {
-        for (const each of loaded.values()) this.#project(each, purpose);
+        // FTS5 writes a segment whenever a rowid is lower than the one before.
+        const ordered = [...loaded.values()].sort((one, other) => one.row.id - other.row.id);
+        for (const each of ordered) this.#project(each, purpose);
         this.#table.moveTo(position);
       });
     }
@@ -142,12 +147,32 @@ export class Projector {
     };
   }
 
-  /** Takes one step in filling each of these full-text indexes. Returns true if more steps are needed. */
+  /**
+   * Takes one step in filling each of these full-text indexes, and those that an upgrade has emptied. Returns true if
+   * more steps are needed. A pass must run between two calls.
+   */
   fill(wanted: readonly TextIndex[]): boolean {
-    const { textIndexes } = this.#table;
+    const { textIndexes, upgradeTasks } = this.#table;
     const isUnfilled = (index: TextIndex): boolean => textIndexes.unfilled.has(index);
-    for (const index of wanted) if (isUnfilled(index)) textIndexes.fill(index, this.#announce);
-    return wanted.some(isUnfilled);
+    const due = TEXT_INDEXES.filter((index) => wanted.includes(index) || upgradeTasks.pending.has(index));
+    for (const index of due.filter(isUnfilled)) {
+      if (index === "search_index" && upgradeTasks.pending.has("attributes")) this.#fillWithAttributes();
+      else textIndexes.fill(index, this.#announce);
+    }
+    for (const index of TEXT_INDEXES) if (!isUnfilled(index)) upgradeTasks.finish(index);
+    if (!isUnfilled("search_index")) upgradeTasks.finish("attributes");
+    return due.some(isUnfilled);
+  }
+
+  /** Indexes the documents that the last pass has read again, and leaves the following ones to the next pass. */
+  #fillWithAttributes(): void {
+    const { textIndexes } = this.#table;
+    textIndexes.fill("search_index", this.#announce, this.#rereadThrough);
+    if (!textIndexes.unfilled.has("search_index")) return;
+    for (const { id, name } of textIndexes.upcoming("search_index")) {
+      this.touch(name);
+      this.#rereadThrough = id;
+    }
   }
 
   /** The position to continue from. A position that the replica does not recognize forces a rebuild. */

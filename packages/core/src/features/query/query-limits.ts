@@ -44,8 +44,24 @@ export const PASS_BYTES_MAX = 8 * MIB;
  * memory, and other spaces wait longer for the thread.
  */
 export const SWEEP_DOCUMENTS_MAX = 16_384;
-/** The most documents that one transaction adds while a full-text index is filled. Higher: other queries wait longer. */
+/**
+ * The most documents, and about the most bytes, that one transaction adds while a full-text index is filled. Higher:
+ * other queries wait longer.
+ */
 export const FILL_DOCUMENTS_MAX = 1_024;
+export const FILL_BYTES_MAX = 2 * MIB;
+/** The pages that one step of an erasure or a compaction merges or frees. Higher: other spaces wait longer. */
+export const CLEANUP_STEP_PAGES = 256;
+/** How long one step of an erasure overwrites free space. */
+export const SCRUB_STEP_MS = 20;
+/**
+ * How long an erasure holds back the indexing of its space while queries keep the write-ahead log in use. The time doubles
+ * after each failure. A compaction waits once, for the longest time.
+ */
+export const READER_WAIT_MIN_MS = 100;
+export const READER_WAIT_MAX_MS = 5_000;
+/** How often they check whether those queries have finished. */
+export const READER_POLL_MS = 10;
 /** The memory in which each full-text index gathers the terms of a pass. Lower: more index segments to merge. */
 export const INDEX_BUFFER_BYTES = 8 * MIB;
 /** The most log rows that one pass examines, and how many it reads at a time. */
@@ -142,6 +158,10 @@ export const SEARCH_TEXT_LENGTH_MAX = 256;
 /** The default and the largest number of results of a search. */
 export const SEARCH_RESULTS = 20;
 export const SEARCH_RESULTS_MAX = 100;
+/** The longest title that ranks a document, and the most text before a heading that counts as the title. */
+export const TITLE_LENGTH_MAX = 160;
+/** How much of the beginning of a root is examined for a title, including front matter and tags. */
+export const TITLE_REACH_LENGTH = 4_096;
 /** The longest excerpt in a search result, in UTF-16 code units. */
 export const SNIPPET_LENGTH = 200;
 /**

@@ -6,7 +6,14 @@
  */
 import type { SearchResult } from "../../api/search.ts";
 import { SNIPPET_LENGTH } from "./query-limits.ts";
-import { phrasesOf, wordsOf } from "./words.ts";
+import { wordsOf } from "./words.ts";
+import type { SearchTerm } from "./words.ts";
+
+/** What a search covers besides a document's text. */
+export interface Surroundings {
+  readonly before: string;
+  readonly after: string;
+}
 
 interface Match {
   readonly start: number;
@@ -16,22 +23,33 @@ interface Match {
 
 interface Wanted {
   readonly terms: ReadonlySet<string>;
-  /** The one of them that also matches the words that begin with it. */
-  readonly unfinished: string | undefined;
+  /** Those of them that also match the words that begin with them. */
+  readonly beginnings: readonly string[];
+}
+
+interface Passage {
+  /** The text that it is a part of. */
+  readonly text: string;
+  readonly start: number;
+  /** How many distinct words of the search it has. */
+  readonly words: number;
 }
 
 const ELLIPSIS = "…";
 /** How much text is shown before the first match. */
 const LEAD_LENGTH = SNIPPET_LENGTH / 5;
 
+/** The surroundings are shown only if that shows more of the words. */
 export function snippetOf(
-  text: string,
-  query: string,
-  typeahead: boolean = false,
+  content: string,
+  terms: readonly SearchTerm[],
+  surroundings: Surroundings = { before: "", after: "" },
 ): Pick<SearchResult, "snippet" | "highlights"> {
-  const terms = phrasesOf(query).flatMap((phrase) => phrase.map(({ term }) => term));
-  const wanted = { terms: new Set(terms), unfinished: typeahead ? terms.at(-1) : undefined };
-  const first = bestStart(text, wanted);
+  const wanted = {
+    terms: new Set(terms.map(({ term }) => term)),
+    beginnings: terms.filter(({ isPrefix }) => isPrefix).map(({ term }) => term),
+  };
+  const { text, start: first } = choosePassage(content, surroundings, wanted);
   const start = first <= LEAD_LENGTH ? 0 : wordStart(text, first - LEAD_LENGTH, first);
   const end = wordEnd(text, start + SNIPPET_LENGTH);
   const excerpt = text
@@ -43,8 +61,15 @@ export function snippetOf(
   return { snippet, highlights: highlightsIn(snippet, wanted) };
 }
 
-/** Where the first passage with the most distinct query words begins. */
-function bestStart(text: string, wanted: Wanted): number {
+function choosePassage(text: string, { before, after }: Surroundings, wanted: Wanted): Passage {
+  const inText = bestPassage(text, wanted);
+  if (inText.words === wanted.terms.size || bestPassage(`${before}\n${after}`, wanted).words === 0) return inText;
+  const anywhere = bestPassage(`${before}\n${text}\n${after}`.trim(), wanted);
+  return anywhere.words > inText.words ? anywhere : inText;
+}
+
+/** The first passage with the most distinct query words. */
+function bestPassage(text: string, wanted: Wanted): Passage {
   /** The latest position of each word that is within reach. Reinserting keeps the map ordered by position. */
   const latest = new Map<string, number>();
   let best = { words: 0, start: 0 };
@@ -55,16 +80,15 @@ function bestStart(text: string, wanted: Wanted): number {
     if (latest.size > best.words) best = { words: latest.size, start: Math.min(...latest.values()) };
     if (best.words === wanted.terms.size) break;
   }
-  return best.start;
+  return { text, ...best };
 }
 
-function* matchesIn(text: string, { terms, unfinished }: Wanted): Generator<Match> {
+function* matchesIn(text: string, { terms, beginnings }: Wanted): Generator<Match> {
   for (const { start, end, term, first } of wordsOf(text)) {
     if (first !== undefined && first.term !== term && terms.has(first.term))
       yield { start, end: first.end, word: first.term };
     if (terms.has(term)) yield { start, end, word: term };
-    else if (first === undefined && unfinished !== undefined && term.startsWith(unfinished))
-      yield { start, end, word: unfinished };
+    else if (first === undefined) for (const word of beginnings) if (term.startsWith(word)) yield { start, end, word };
   }
 }
 

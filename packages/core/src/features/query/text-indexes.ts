@@ -10,8 +10,9 @@
  */
 import type { DocumentId } from "@yarrow/replica";
 import type Database from "better-sqlite3";
-import { FILL_DOCUMENTS_MAX, PASS_BYTES_MAX } from "./query-limits.ts";
-import { indexedText } from "./words.ts";
+import { FILL_BYTES_MAX, FILL_DOCUMENTS_MAX } from "./query-limits.ts";
+import { SearchWriter } from "./search-writer.ts";
+import type { SearchedText } from "./search-writer.ts";
 
 export const TEXT_INDEXES = ["documents_fts", "search_index"] as const;
 export type TextIndex = (typeof TEXT_INDEXES)[number];
@@ -19,13 +20,20 @@ export type TextIndex = (typeof TEXT_INDEXES)[number];
 /** The unfilled indexes, each with the last document id that it covers. */
 export type Unfilled = ReadonlyMap<TextIndex, DocumentId>;
 
-export interface DocumentText {
-  readonly id: DocumentId;
+export interface DocumentText extends SearchedText {
   readonly name: string;
-  readonly text: string;
 }
 
-type Writer = Record<"add" | "remove", (document: DocumentText) => void>;
+export interface UnindexedDocument {
+  readonly id: DocumentId;
+  readonly name: string;
+  /** The larger of its stored and its projected size. */
+  readonly bytes: number;
+}
+
+interface Writer {
+  update(id: DocumentId, before: DocumentText | undefined, after: DocumentText | undefined): void;
+}
 
 const UNFILLED_VERSION_OFFSET = 1_000;
 
@@ -58,29 +66,21 @@ export function markUnfilled(database: Database.Database): void {
 export class TextIndexes {
   readonly #database: Database.Database;
   readonly #writers: Record<TextIndex, Writer>;
-  readonly #next: Database.Statement<[DocumentId], DocumentText>;
+  readonly #read: Database.Statement<[DocumentId], DocumentText>;
+  readonly #after: Database.Statement<[DocumentId], UnindexedDocument>;
   #unfilled: Unfilled;
 
   constructor(database: Database.Database) {
-    const addText = database.prepare("INSERT INTO documents_fts (rowid, name, text) VALUES (?, ?, ?)");
-    const removeText = database.prepare(
-      "INSERT INTO documents_fts (documents_fts, rowid, name, text) VALUES ('delete', ?, ?, ?)",
-    );
-    const addTerms = database.prepare("INSERT INTO search_index (rowid, terms) VALUES (?, ?)");
-    const removeTerms = database.prepare("DELETE FROM search_index WHERE rowid = ?");
-    this.#writers = {
-      documents_fts: {
-        add: ({ id, name, text }) => addText.run(id, name, text),
-        // An external-content FTS5 index must be given exactly the text that was indexed in order to remove it.
-        remove: ({ id, name, text }) => removeText.run(id, name, text),
-      },
-      search_index: {
-        add: ({ id, text }) => addTerms.run(id, indexedText(text)),
-        remove: ({ id }) => removeTerms.run(id),
-      },
-    };
     this.#database = database;
-    this.#next = database.prepare("SELECT id, name, text FROM documents WHERE id > ? ORDER BY id LIMIT 1");
+    this.#writers = { documents_fts: sqlIndexWriter(database), search_index: new SearchWriter(database) };
+    this.#read = database.prepare(
+      `SELECT name, text, coalesce(attributes, '') AS attributes
+       FROM documents LEFT JOIN shown_attributes USING (id) WHERE id = ?`,
+    );
+    this.#after = database.prepare(
+      `SELECT id, name, max(bytes, coalesce(octet_length(body), 0)) AS bytes
+       FROM documents WHERE id > ? ORDER BY id LIMIT ${FILL_DOCUMENTS_MAX}`,
+    );
     this.#unfilled = readUnfilled(database);
   }
 
@@ -88,37 +88,49 @@ export class TextIndexes {
     return this.#unfilled;
   }
 
+  /** What the indexes have, or will have, of a document. */
+  read(id: DocumentId): DocumentText | undefined {
+    return this.#read.get(id);
+  }
+
   /** Follows a change of a row in `documents`, in the same transaction. */
   update(id: DocumentId, before: DocumentText | undefined, after: DocumentText | undefined): void {
-    if (before?.text === after?.text) return;
-    for (const index of TEXT_INDEXES) {
-      if (id > (this.#unfilled.get(index) ?? Infinity)) continue;
-      if (before !== undefined) this.#writers[index].remove(before);
-      if (after !== undefined) this.#writers[index].add(after);
+    for (const index of TEXT_INDEXES)
+      if (id <= (this.#unfilled.get(index) ?? Infinity)) this.#writers[index].update(id, before, after);
+  }
+
+  /** The documents that the next step adds to an unfilled index. */
+  upcoming(index: TextIndex): UnindexedDocument[] {
+    const documents: UnindexedDocument[] = [];
+    let bytes = 0;
+    for (const document of this.#after.iterate(this.#unfilled.get(index)!)) {
+      documents.push(document);
+      bytes += document.bytes;
+      if (bytes >= FILL_BYTES_MAX) break;
     }
+    return documents;
   }
 
   /**
-   * Adds the next documents to an unfilled index, in a transaction of its own. `announce` is given the id of each
-   * document before it is indexed, and 0 afterwards.
+   * Adds the next documents up to `lastId` to an unfilled index, in a transaction of its own. `announce` is given the id of
+   * each document before it is indexed, and 0 afterwards.
    */
-  fill(index: TextIndex, announce?: (id: DocumentId) => void): void {
+  fill(index: TextIndex, announce?: (id: DocumentId) => void, lastId: DocumentId = Infinity): void {
     const database = this.#database;
     const addNext = (): void => {
       let through = this.#unfilled.get(index)!;
-      for (let count = 0, length = 0; count < FILL_DOCUMENTS_MAX && length < PASS_BYTES_MAX; count++) {
-        const document = this.#next.get(through);
-        if (document === undefined) return this.#markFilled(index);
-        announce?.(document.id);
+      for (const { id } of this.upcoming(index)) {
+        if (id > lastId) break;
+        announce?.(id);
         try {
-          this.#writers[index].add(document);
+          this.#writers[index].update(id, undefined, this.read(id));
         } finally {
           // A full disk is not the document's fault.
           announce?.(0);
         }
-        through = document.id;
-        length += document.text.length;
+        through = id;
       }
+      if (this.#after.get(through) === undefined) return this.#markFilled(index);
       database.prepare("UPDATE unfilled_indexes SET filled_through = ? WHERE name = ?").run(through, index);
     };
     database.transaction(addNext).immediate();
@@ -130,4 +142,19 @@ export class TextIndexes {
     if (this.#unfilled.size > 1) database.prepare("DELETE FROM unfilled_indexes WHERE name = ?").run(index);
     else database.exec(`DROP TABLE unfilled_indexes; PRAGMA user_version = ${readVersion(database).version}`);
   }
+}
+
+function sqlIndexWriter(database: Database.Database): Writer {
+  const add = database.prepare("INSERT INTO documents_fts (rowid, name, text) VALUES (?, ?, ?)");
+  const remove = database.prepare(
+    "INSERT INTO documents_fts (documents_fts, rowid, name, text) VALUES ('delete', ?, ?, ?)",
+  );
+  return {
+    update(id, before, after) {
+      if (before?.text === after?.text) return;
+      // An external-content FTS5 index must be given exactly the text that was indexed in order to remove it.
+      if (before !== undefined) remove.run(id, before.name, before.text);
+      if (after !== undefined) add.run(id, after.name, after.text);
+    },
+  };
 }

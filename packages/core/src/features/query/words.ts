@@ -23,6 +23,8 @@ export interface SearchTerm {
   readonly term: string;
   /** It matches every term that begins with it. Set for a single character of rule 3, and for an unfinished word. */
   readonly isPrefix: boolean;
+  /** Set if this stands for all forms of a word: the form in the search text. */
+  readonly typed?: SearchTerm;
 }
 
 /** An unbounded repetition can exhaust the stack of the regular expression engine. */
@@ -31,6 +33,10 @@ const WORD_LENGTH_MAX = 1_024;
 const CUT_MARGIN = 64;
 /** Terms are joined in groups of this size, so that a large document does not keep a string for each. */
 const TERMS_JOINED_MAX = 4_096;
+
+/** The most letters that count as a word's ending, and the fewest that must remain without it. */
+const ENDING_LETTERS_MAX = 3;
+const STEM_LETTERS_MIN = 4;
 
 const PAIRED = String.raw`[[\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{scx=Hang}\p{sc=Bopo}\p{sc=Yi}]&&[\p{L}\p{Nl}\p{Radical}]]`;
 const UNSPACED = String.raw`[[\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}]&&\p{L}]`;
@@ -119,6 +125,17 @@ export function phrasesOf(search: string, typeahead: boolean = false): SearchTer
   const unfinished = last?.pop();
   if (unfinished !== undefined) last?.push({ ...unfinished, isPrefix: true });
   return phrases;
+}
+
+/**
+ * Lets a word also match its other forms, by matching its beginning. This needs no knowledge of the language, and also
+ * finds some unrelated words. Short words, and those with digits, stay as they are.
+ */
+export function withAnyEnding(typed: SearchTerm): SearchTerm {
+  const letters = Array.from(typed.term);
+  if (letters.length < STEM_LETTERS_MIN || /\p{N}/u.test(typed.term)) return typed;
+  const stem = letters.slice(0, Math.max(STEM_LETTERS_MIN, letters.length - ENDING_LETTERS_MAX));
+  return { term: stem.join(""), isPrefix: true, typed };
 }
 
 function wholePhrasesOf(search: string): SearchTerm[][] {

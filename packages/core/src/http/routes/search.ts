@@ -27,6 +27,9 @@ export const searchRoutes = {
       q: text().describe("The words to find, as plain text."),
       prefix: text().describe("Search only names with this prefix.").optional(),
       typeahead: flag().describe("Let the last word match every word that begins with it.").optional(),
+      loose: flag()
+        .describe("Also match other word endings, the end of the name, integers, and only some of the words.")
+        .optional(),
       limit: whole(1, SEARCH_RESULTS_MAX).describe(`Default ${SEARCH_RESULTS}.`).optional(),
       offset: whole(0, Number.MAX_SAFE_INTEGER).describe("How many results to skip.").optional(),
       after: text().describe("A consistency token. The results include that write.").optional(),

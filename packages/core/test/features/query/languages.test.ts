@@ -3,34 +3,18 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import Database from "better-sqlite3";
 import * as fc from "fast-check";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it } from "vitest";
 import { LONG } from "@yarrow/testing/rounds";
-import { ProjectionTable, wipeProjection } from "../../../src/features/query/projection-table.ts";
 import { runSearch } from "../../../src/features/query/run-search.ts";
-import { TEXT_INDEXES } from "../../../src/features/query/text-indexes.ts";
 import { indexedText, wordsOf } from "../../../src/features/query/words.ts";
 import { write } from "../../http/prefix-tenants.ts";
 import { startPeer, temporaryFolder } from "../../peers.ts";
+import { openTable, put, wipe } from "./tables.ts";
 
 function openIndex(...texts) {
   const folder = temporaryFolder();
-  const table = new ProjectionTable(folder);
-  onTestFinished(() => table.close());
-  for (const index of TEXT_INDEXES) table.textIndexes.fill(index);
-  const put = (id, text) => {
-    const place = {
-      id,
-      name: `${id}`,
-      incarnation: 1,
-      fingerprint: [],
-      headBytes: 0,
-      tailBytes: 0,
-      lastArrivalMs: 0,
-      lastSequence: id,
-    };
-    table.transaction(() => table.write(place, { kinds: "{}", body: "{}", text }));
-  };
-  texts.forEach((text, index) => put(index + 1, text));
+  const table = openTable(folder);
+  texts.forEach((text, index) => put(table, index + 1, text));
   const search = (text) => {
     const reader = new Database(join(folder, "query.db"), { readonly: true });
     try {
@@ -39,7 +23,7 @@ function openIndex(...texts) {
       reader.close();
     }
   };
-  return { folder, table, put, search };
+  return { folder, table, search };
 }
 
 const marked = ({ snippet, highlights }) => highlights.map(({ start, end }) => snippet.slice(start, end));
@@ -116,7 +100,7 @@ it("[LNG1] the index gets the same terms as searches and snippets, for any text"
 
 it("[TEN4] replaced and removed text affects neither results nor scores", () => {
   const used = openIndex("天气 old old", "天气很好 rain", "天 rain");
-  used.put(1, "明天 rain");
+  put(used.table, 1, "明天 rain");
   used.table.transaction(() => used.table.remove(3));
   const fresh = openIndex("明天 rain", "天气很好 rain");
   for (const words of ["天", "天气", "rain", "old"]) expect(used.search(words)).toEqual(fresh.search(words));
@@ -124,14 +108,11 @@ it("[TEN4] replaced and removed text affects neither results nor scores", () => 
 
 it("[ERA1] the terms of a removed document are scrubbed, also from an index that was already merged", () => {
   const { folder, table } = openIndex("Żółwiątko", "other");
-  table.mergeIndex();
+  Array.from(table.purgeIndexes());
   table.transaction(() => table.remove(1));
   table.emptyLog();
   expect(readFileSync(join(folder, "query.db")).includes("zolwiatko")).toBe(true);
-  table.mergeIndex();
-  table.emptyLog();
-  table.close();
-  wipeProjection(folder);
+  wipe(folder, table);
   expect(readFileSync(join(folder, "query.db")).includes("zolwiatko")).toBe(false);
 });
 

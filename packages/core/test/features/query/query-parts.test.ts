@@ -10,7 +10,7 @@ import { CommitMarks } from "../../../src/features/query/commit-marks.ts";
 import { IndexBudget, sharedBudgetMemory } from "../../../src/features/query/index-budget.ts";
 import { OpenDocuments } from "../../../src/features/query/open-documents.ts";
 import { PassPlanner } from "../../../src/features/query/pass-planner.ts";
-import { ProjectionTable, wipeProjection } from "../../../src/features/query/projection-table.ts";
+import { ProjectionTable } from "../../../src/features/query/projection-table.ts";
 import { Projector } from "../../../src/features/query/projector.ts";
 import { QueryChild } from "../../../src/features/query/query-child.ts";
 import type { QueryReply } from "../../../src/features/query/query-child.ts";
@@ -25,6 +25,7 @@ import { SharedReplies } from "../../../src/features/query/shared-replies.ts";
 import { TEXT_INDEXES } from "../../../src/features/query/text-indexes.ts";
 import { openCaches, shrinkCaches } from "../../caches.ts";
 import { startPeer, temporaryFolder } from "../../peers.ts";
+import { wipe } from "./tables.ts";
 
 interface Row {
   readonly name: string;
@@ -86,11 +87,10 @@ it("[ERA1] data removed from the projection is scrubbed in place, without space 
   table.transaction(() => table.remove(1));
   expect(table.emptyLog()).toBe(true);
   expect(readFileSync(file).includes("Xylophon")).toBe(true);
-  table.mergeIndex();
+  Array.from(table.purgeIndexes());
   expect(statSync(`${file}-wal`).size).toBeLessThan(100_000);
   expect(table.emptyLog()).toBe(true);
-  table.close();
-  wipeProjection(folder);
+  wipe(folder, table);
   expect(readFileSync(file).toString("latin1").toLowerCase()).not.toContain("xylophon");
   const reader = new Database(file);
   expect(reader.prepare("SELECT body FROM documents").pluck().all()).toEqual([

@@ -1,23 +1,14 @@
 /** The full-text indexes are filled when a query first needs them. */
 import { join } from "node:path";
-import Database from "better-sqlite3";
 import { expect, it, onTestFinished } from "vitest";
 import { ProjectionTable, storedVersion } from "../../../src/features/query/projection-table.ts";
 import { FILL_DOCUMENTS_MAX } from "../../../src/features/query/query-limits.ts";
 import { runQuery } from "../../../src/features/query/run-query.ts";
 import { TEXT_INDEXES } from "../../../src/features/query/text-indexes.ts";
 import { settle, startPeer, temporaryFolder } from "../../peers.ts";
+import { inFile, put } from "./tables.ts";
 
 const PATIENT = { timeoutMs: 60_000 };
-
-function inFile(folder, use) {
-  const database = new Database(join(folder, "query.db"));
-  try {
-    return use(database);
-  } finally {
-    database.close();
-  }
-}
 
 /** How often each index has a word, and whether release 0.7.0 would use the file. */
 function inspect(folder, word = "pear") {
@@ -26,11 +17,6 @@ function inspect(folder, word = "pear") {
     const isTrusted = database.pragma("user_version", { simple: true }) === storedVersion();
     return { sql: count("documents_fts"), search: count("search_index"), isTrusted };
   });
-}
-
-function put(table, id, text) {
-  const sizes = { headBytes: 0, tailBytes: 0, lastArrivalMs: 0, lastSequence: id };
-  table.write({ id, name: `${id}`, incarnation: 1, fingerprint: [], ...sizes }, { kinds: "{}", body: "{}", text });
 }
 
 it("[QRY31] each index is filled by the first query that reads it, and stays filled", async () => {

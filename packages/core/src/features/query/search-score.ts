@@ -1,0 +1,89 @@
+/**
+ * Scores the documents that a search has found: BM25 for the text, plus a bonus for the better of two titles.
+ *
+ * FTS5's `rank` is not used. That score depends on how many documents of the whole index contain each word, so a tenant
+ * could work out from it which words other tenants use. Everything here is counted within the prefix.
+ */
+import type { SearchFields } from "./search-fields.ts";
+import type { SearchTerm } from "./words.ts";
+
+export interface Candidate extends Pick<SearchFields, "nameTerms" | "titleTerms"> {
+  readonly id: number;
+  /** The size of the text, which stands for its length in words. */
+  readonly bytes: number;
+  score: number;
+}
+
+/** How often each document of the prefix has a term. Documents without it are absent. */
+export type Counts = ReadonlyMap<number, number>;
+
+export interface Statistics {
+  /** The number of documents within the prefix. */
+  readonly documents: number;
+  readonly countsOf: (term: SearchTerm) => Counts;
+}
+
+interface RatedTerm extends SearchTerm {
+  readonly rarity: number;
+}
+
+/** BM25's usual parameters: how fast repetitions stop counting, and how much a document's length counts. */
+const K1 = 1.2;
+const B = 0.75;
+/** A title that equals the search counts this many times its words' rarity. No text can count more than K1 + 1 times. */
+const TITLE_WEIGHT = 6;
+/** The end of the name counts less, because pages in different folders share names such as `overview`. */
+const NAME_SHARE = 0.8;
+/** What a word counts if it has another ending than the one that was typed. */
+const OTHER_FORM_SHARE = 0.7;
+
+/** Sets the score of each candidate. */
+export function scoreCandidates(
+  candidates: readonly Candidate[],
+  terms: readonly SearchTerm[],
+  { documents, countsOf }: Statistics,
+): void {
+  const averageBytes = candidates.reduce((sum, { bytes }) => sum + bytes, 0) / candidates.length || 1;
+  const matchedTerms = new Uint16Array(candidates.length);
+  const rated: RatedTerm[] = [];
+  for (const term of new Map(terms.map((each) => [(each.typed ?? each).term, each])).values()) {
+    const counts = countsOf(term);
+    const typedCounts = term.typed === undefined ? counts : countsOf(term.typed);
+    const rarity = Math.log(1 + (documents - counts.size + 0.5) / (counts.size + 0.5));
+    rated.push({ ...term, rarity });
+    candidates.forEach((candidate, index) => {
+      const all = counts.get(candidate.id);
+      if (all === undefined) return;
+      const typed = typedCounts.get(candidate.id) ?? 0;
+      const count = typed + OTHER_FORM_SHARE * (all - typed);
+      candidate.score += (rarity * count * (K1 + 1)) / (count + K1 * (1 - B + (B * candidate.bytes) / averageBytes));
+      matchedTerms[index]!++;
+    });
+  }
+  candidates.forEach((candidate, index) => {
+    const titleScore = Math.max(
+      scoreTitle(candidate.titleTerms, rated),
+      NAME_SHARE * scoreTitle(candidate.nameTerms, rated),
+    );
+    // Only a loose search finds documents that lack some of the terms.
+    candidate.score = (candidate.score + TITLE_WEIGHT * titleScore) * (matchedTerms[index]! / rated.length);
+  });
+}
+
+/** The rarity of the search's words that the title has, times the share of the title that they make up. */
+function scoreTitle(title: string, terms: readonly RatedTerm[]): number {
+  const present = terms.filter(({ term }) => title.includes(term));
+  if (present.length === 0) return 0;
+  const words = title.split(" ");
+  let sum = 0;
+  for (const term of present) {
+    if (words.some((word) => matches(word, term.typed ?? term))) sum += term.rarity;
+    else if (words.some((word) => matches(word, term))) sum += OTHER_FORM_SHARE * term.rarity;
+  }
+  const matching = words.filter((word) => present.some((term) => matches(word, term)));
+  return (sum * matching.length) / words.length;
+}
+
+function matches(word: string, { term, isPrefix }: SearchTerm): boolean {
+  return isPrefix ? word.startsWith(term) : word === term;
+}
