@@ -142,7 +142,7 @@ function drawMessage(result: Page | string, { folder, search, mode, after }: Lis
 
 /** The example of a filter comes from the records on the page. */
 function placeholderOf({ mode }: Listing, page: Page | undefined): string {
-  if (mode !== "") return mode === "names" ? "Name starts with…" : "Whole words in the text";
+  if (mode !== "") return mode === "names" ? "Name starts with…" : "Words in the text or the name";
   const columns = page?.kind === "records" ? columnsOf(page.rows) : [];
   const [key, value] = columns.findLast(([, sample]) => typeof sample === "number") ?? ["price", 10];
   return `Search, or filter like ${pathOf(key)} >= ${String(value)}`;

@@ -151,7 +151,15 @@ function caseless(text: string): string {
 
 async function findText({ folder, search, after }: Listing, signal: AbortSignal): Promise<Page> {
   const offset = Number(after);
-  const query = { q: search, prefix: folder, limit: PAGE, offset, timeoutMs: INDEX_TIMEOUT_MS };
+  const query = {
+    q: search,
+    prefix: folder,
+    loose: true,
+    typeahead: true,
+    limit: PAGE,
+    offset,
+    timeoutMs: INDEX_TIMEOUT_MS,
+  };
   const { results, total } = await askIndex<{ results: readonly Match[]; total: number }>("search", { query, signal });
   return { kind: "matches", rows: results, ...counted(offset + results.length, total) };
 }

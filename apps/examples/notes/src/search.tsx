@@ -23,7 +23,7 @@ const TITLES_MAX = 20;
 
 export function SearchResults({ words, documents, current }: Props): ReactNode {
   const { api } = useSession();
-  const path = `/search?${new URLSearchParams({ prefix: PREFIX, q: words })}`;
+  const path = `/search?${new URLSearchParams({ prefix: PREFIX, q: words, loose: "true", typeahead: "true" })}`;
   const { value, error, key } = usePolling(path, () => resultOf<{ results: Match[] }>(api(path)), REFRESH_MS);
   const inText = new Map(value?.results.map((match) => [match.name, match]));
   const inTitle = documents.filter(({ name }) => titleOf(name).toLowerCase().includes(words.toLowerCase()));

@@ -17,6 +17,7 @@ import type { Block } from "./help.ts";
 interface SearchCommandOptions extends ControlOptions {
   readonly prefix?: string;
   readonly typeahead?: true;
+  readonly loose?: true;
   readonly limit?: number;
   readonly offset?: number;
   readonly timeout: number;
@@ -34,6 +35,7 @@ export function defineSearch(command: Command, end: (code: ExitCode) => void): v
     .argument("<words...>", "the words to find")
     .option("--prefix <text>", "search only names that start with this prefix")
     .option("--typeahead", "let the last word match every word that begins with it")
+    .option("--loose", "also match other word endings, the end of the name, integers, and only some of the words")
     .option("--limit <n>", "show at most this many results, up to 100 (default: 20)", wholeArgument(1, 100))
     .option("--offset <n>", "skip this many results", wholeArgument(0, Number.MAX_SAFE_INTEGER))
     .addOption(
@@ -52,9 +54,9 @@ const helpText: readonly Block[] = [
 ];
 
 async function search(q: string, options: SearchCommandOptions): Promise<ExitCode> {
-  const { prefix, typeahead, limit, offset, timeout: timeoutMs } = options;
+  const { prefix, typeahead, loose, limit, offset, timeout: timeoutMs } = options;
   return withPeer(options, async (peer) => {
-    const found = await peer.ask("GET /search", { query: { q, prefix, typeahead, limit, offset, timeoutMs } });
+    const found = await peer.ask("GET /search", { query: { q, prefix, typeahead, loose, limit, offset, timeoutMs } });
     if (options.json) await printJson(found);
     else {
       for (const result of found.results) await printLine(`${printable(result.name)}\n  ${highlighted(result)}`);
