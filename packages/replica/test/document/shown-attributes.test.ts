@@ -19,7 +19,7 @@ const delta =
 
 test.each([
   ["Tiptap's mention", element("mention", { id: "u7", label: "Greta Lind" }), "Greta Lind"],
-  ["Tiptap's image", element("image", { src: "v.png", alt: "Valve", title: "Data: 2024" }), "Data: 2024\nValve"],
+  ["Tiptap's image", element("image", { src: "v.png", alt: "Valve", title: "Data: 2024" }), "Valve\nData: 2024"],
   [
     "BlockNote's file",
     element("file", { url: "/files/1", name: "lease.pdf", caption: "", textAlignment: "left" }),

@@ -1,5 +1,5 @@
 /**
- * Upgrades a `query.db` of releases 0.7.0 to 0.12.0 in place, so that `where`, `sort` and SQL need not wait for a rebuild.
+ * Upgrades a `query.db` of releases 0.6.0 to 0.12.0 in place, so that `where`, `sort` and SQL need not wait for a rebuild.
  *
  * One transaction replaces the full-text indexes by empty ones, raises the version, and lists the remaining work in
  * `upgrade_tasks`. That work therefore survives a restart, and an earlier release rebuilds the file instead of using it.

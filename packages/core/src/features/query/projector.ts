@@ -232,7 +232,6 @@ export class Projector {
       if (one.isIndexed) reindexedBytes += storedBytes(row);
       loaded.set(row.name, one);
     };
-    for (const name of this.#touched) add(store.readDocument(name));
     for (const { name } of documents) {
       // Documents that are edited all the time must leave a part of each pass to the sweep.
       if (full() || (isSweeping && bytes >= PASS_BYTES_MAX / 2)) break;
@@ -240,6 +239,8 @@ export class Projector {
       stale.delete(name);
     }
     const { sweptThrough } = isSweeping ? this.#sweep(store, before.sweptThrough, full, add) : before;
+    // These come last, because an upgrade touches enough documents to fill every pass.
+    for (const name of this.#touched) add(store.readDocument(name));
     const cursor = formatCursor(store.listBoots(), last);
     this.#lastDocument = this.#source.lastDocumentId();
     return { before, loaded, position: { cursor, sequence: stale.currentThrough(""), sweptThrough }, purpose };

@@ -73,9 +73,10 @@ export class TextIndexes {
   constructor(database: Database.Database) {
     this.#database = database;
     this.#writers = { documents_fts: sqlIndexWriter(database), search_index: new SearchWriter(database) };
+    // With a join, SQLite would compile the statement again for each id.
     this.#read = database.prepare(
-      `SELECT name, text, coalesce(attributes, '') AS attributes
-       FROM documents LEFT JOIN shown_attributes USING (id) WHERE id = ?`,
+      `SELECT name, text, coalesce((SELECT attributes FROM shown_attributes WHERE id = documents.id), '') AS attributes
+       FROM documents WHERE id = ?`,
     );
     this.#after = database.prepare(
       `SELECT id, name, max(bytes, coalesce(octet_length(body), 0)) AS bytes

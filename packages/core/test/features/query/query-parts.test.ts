@@ -101,6 +101,18 @@ it("[ERA1] data removed from the projection is scrubbed in place, without space 
 });
 
 describe("the projector", () => {
+  it("[QRY38] projects a change in a pass that also reads large documents again", async () => {
+    const data = temporaryFolder();
+    const peer = await startPeer({ data, durability: "normal" });
+    await peer.writeRecords([{ name: "large", value: { text: "x".repeat(PASS_REINDEXED_BYTES_MAX) } }]);
+    const { projector, rows } = openProjector(data);
+    passes(projector);
+    await peer.writeRecords([{ name: "changed", value: { n: 1 } }]);
+    projector.touch("large");
+    projector.pass(everything());
+    expect(rows().map(({ name }) => name)).toEqual(["large", "changed"]);
+  });
+
   it("[QRY3, QRY11] projects a hot document once a pass, and records what it cannot read", async () => {
     const data = temporaryFolder();
     const peer = await startPeer({ data, durability: "normal" });

@@ -6,9 +6,21 @@ import type * as Y from "yjs";
 import type { SharedType } from "./type-name.ts";
 
 /** `link` is Quill's name, `altText` is Lexical's, and `latex` and `equation` hold formulas. */
-const NAMES = ["label", "name", "title", "caption", "alt", "altText", "latex", "equation", "href", "link", "url"];
+const NAMES = new Set([
+  "label",
+  "name",
+  "title",
+  "caption",
+  "alt",
+  "altText",
+  "latex",
+  "equation",
+  "href",
+  "link",
+  "url",
+]);
 /** Lexical stores each property with two underscores. */
-const ELEMENT_KEYS = NAMES.flatMap((name) => [name, `__${name}`]);
+const ELEMENT_KEYS = new Set([...NAMES].flatMap((name) => [name, `__${name}`]));
 /** A media type or its end must follow, so that a caption such as "Data: 2024" is no address. */
 const DATA_ADDRESS = /^\s*data:(?:[\w.+-]+\/|[;,])/i;
 
@@ -22,18 +34,21 @@ export class ShownAttributes {
 
   addElement({ _map: attributes }: SharedType): void {
     if (attributes.size === 0) return;
-    for (const key of ELEMENT_KEYS) {
-      const item = attributes.get(key);
-      if (item !== undefined && !item.deleted) this.#add(item.content.getContent().at(-1));
+    const keys: string[] = [];
+    for (const key of attributes.keys()) if (ELEMENT_KEYS.has(key)) keys.push(key);
+    // The map's own order depends on the order in which updates arrived.
+    for (const key of keys.sort()) {
+      const item = attributes.get(key)!;
+      if (!item.deleted) this.#add(item.content.getContent().at(-1));
     }
   }
 
   /** A ProseMirror mark has an object of attributes. A Quill format is itself one. */
   addFormat({ key, value }: Y.ContentFormat): void {
     if (typeof value !== "object") {
-      if (NAMES.includes(key)) this.#add(value);
+      if (NAMES.has(key)) this.#add(value);
     } else if (value !== null) {
-      for (const name of NAMES) this.#add((value as Record<string, unknown>)[name]);
+      for (const [name, attribute] of Object.entries(value)) if (NAMES.has(name)) this.#add(attribute);
     }
   }
 
