@@ -14,13 +14,11 @@ export interface Candidate extends Pick<SearchFields, "nameTerms" | "titleTerms"
   score: number;
 }
 
-/** How often each document of the prefix has a term. Documents without it are absent. */
-export type Counts = ReadonlyMap<number, number>;
-
 export interface Statistics {
   /** The number of documents within the prefix. */
   readonly documents: number;
-  readonly countsOf: (term: SearchTerm) => Counts;
+  /** How often each of them has a term, by id. Documents without it are absent. */
+  readonly countsOf: (term: SearchTerm) => ReadonlyMap<number, number>;
 }
 
 interface RatedTerm extends SearchTerm {
