@@ -183,17 +183,7 @@ export class PeerServices {
     this.requests = new Requests(submit);
     this.handleHost = this.#createHandleHost();
     this.#targets = this.#createTargets();
-    this.consumers = new Consumers({
-      ...parts,
-      committed: () => this.loop.committed(),
-      isOnlyLoaded: (...state) => this.features.loader?.states.isOnlyLoaded(...state) ?? false,
-      deletionHandled: (name) => this.features.loader?.noteDeletion(name),
-      pendingDeletions: () => this.features.rows?.pendingDeletions.wait(),
-      names,
-      awareness: this.handleHost,
-      problems: this.problems,
-      conflicts: (name, hurry) => this.features.conflicts.count(name, hurry),
-    });
+    this.consumers = this.#createConsumers();
     this.feed = new ChangeFeed(store, () => store.syncs.synced(), names, store.caches);
     const peer: Pick<Peer, "status" | "waitFor"> = {
       status: () => owner.peer().status(),
@@ -301,6 +291,20 @@ export class PeerServices {
       onConflict: (conflict) => this.listeners.emit("conflict", conflict),
       isFollower: () => this.role === "follower",
       onFailed: (error) => this.#owner.fail(error),
+    });
+  }
+
+  #createConsumers(): Consumers {
+    return new Consumers({
+      ...this.#parts,
+      committed: () => this.loop.committed(),
+      isOnlyLoaded: (...state) => this.features.loader?.states.isOnlyLoaded(...state) ?? false,
+      deletionHandled: (name) => this.features.loader?.noteDeletion(name),
+      pendingDeletions: () => this.features.rows?.pendingDeletions.wait(),
+      names: this.names,
+      awareness: this.handleHost,
+      problems: this.problems,
+      conflicts: (name, hurry) => this.features.conflicts.count(name, hurry),
     });
   }
 
