@@ -34,6 +34,11 @@ const TITLE_WEIGHT = 6;
 const NAME_SHARE = 0.8;
 /** What a word counts if it has another ending than the one that was typed. */
 const OTHER_FORM_SHARE = 0.7;
+/**
+ * How much the missing words of a loose search cost. Lower: one word in a short title beats all words in a text. Higher,
+ * or sorting by their number: a long page with a common word beats the page whose title has all the others.
+ */
+const COVERAGE_POWER = 3;
 
 /** Sets the score of each candidate. */
 export function scoreCandidates(
@@ -64,7 +69,8 @@ export function scoreCandidates(
       NAME_SHARE * scoreTitle(candidate.nameTerms, rated),
     );
     // Only a loose search finds documents that lack some of the terms.
-    candidate.score = (candidate.score + TITLE_WEIGHT * titleScore) * (matchedTerms[index]! / rated.length);
+    const coverage = matchedTerms[index]! / rated.length;
+    candidate.score = (candidate.score + TITLE_WEIGHT * titleScore) * coverage ** COVERAGE_POWER;
   });
 }
 

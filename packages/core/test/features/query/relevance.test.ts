@@ -97,6 +97,14 @@ describe("[TEN23] loose", () => {
     "a/order": { number: 20260117, lines: [{ article: 4711, price: 9.5 }], state: "paid" },
   };
 
+  it("ranks a text with both words above a title with one", async () => {
+    const peer = await startPeer();
+    const both = { title: "Login problem", body: "The invoice page fails after authentication" };
+    await writeAll(peer, { "a/1": { title: "Auth" }, "a/2": { title: "Invoice" }, "a/3": both });
+    const [first] = await found(peer, "invoice auth", { loose: true, typeahead: true });
+    expect(first).toBe("a/3 invoice authentication");
+  });
+
   it("matches names, integers, other endings and some of the words, and highlights them", async () => {
     const peer = await startPeer();
     await writeAll(peer, contents);
