@@ -466,7 +466,8 @@ export type YarrowErrorCode =
   /**
    * The peer is running but does not respond (exit code 1). It is starting or stopping, was silent for 10 s, or is
    * already serving too many commands. This usually clears by itself. If it does not, check the log, and whether the
-   * process is suspended (`kill -STOP`).
+   * process is suspended (`kill -STOP`). With `--failover-when-full`, users also get it while the disk is full, and
+   * `/readyz` then says so.
    */
   | "YARROW_PEER_BUSY"
   /**

@@ -39,5 +39,5 @@ function changesOf(operation: Operation, args: readonly unknown[]): Changes {
     return { written, deleted: written.filter((_, index) => asksToDelete(records[index])) };
   }
   const written = namesIn(operation, args);
-  return { written, deleted: operation.deletes ? written : [] };
+  return { written, deleted: operation.deletes ? written.slice(0, 1) : [] };
 }

@@ -32,7 +32,7 @@ export interface Operation {
   readonly reloads?: true;
   /** The operation changes the documents that it names, so it waits for earlier deletions of them. */
   readonly writes?: true;
-  /** Later writes wait from the moment of the call. Those after a rename wait only once its documents are loaded. */
+  /** It ends the document of its first name. Later writes to that name wait from the moment of the call. */
   readonly deletes?: true;
   /** The operation would start a new document under a deleted name, so a row that has returned is loaded first. */
   readonly edits?: true;
@@ -67,7 +67,7 @@ export const OPERATIONS = {
   flush: { scope: "name", skipsLoad: true, routes: ["POST /flush/{name}"] },
   reset: { scope: "name", writes: true, routes: ["POST /reset/{name}"] },
   copy: { scope: "name", writes: true, hasTarget: true, routes: ["POST /copy/{name}"] },
-  rename: { scope: "name", writes: true, hasTarget: true, routes: ["POST /rename/{name}"] },
+  rename: { scope: "name", writes: true, deletes: true, hasTarget: true, routes: ["POST /rename/{name}"] },
   renamedTo: { scope: "name", skipsLoad: true, routes: ["GET /rename/{name}"] },
   history: { scope: "name", routes: ["GET /history/{name}"] },
   revert: { scope: "name", writes: true, routes: ["POST /revert/{name}"] },

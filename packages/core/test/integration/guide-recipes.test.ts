@@ -80,6 +80,7 @@ test("[OPS20] the revert script undoes one user's changes over HTTP, and deletes
   for (const name of ["team/7/by ann?", "team/7/by bob"]) await patch(peer, name, { n: 3 }, "bob");
   await peer.delete("team/7/deleted", { principal: "ann" });
   await peer.erase("team/7/erased");
+  await patch(peer, untouched[0], { n: 2 });
   const printed = [];
   const run = (user) => {
     const filled = script
@@ -92,7 +93,11 @@ test("[OPS20] the revert script undoes one user's changes over HTTP, and deletes
     Promise.all([...changed, "team/7/new"].map(async (name) => (await peer.record(name))?.value.n ?? null));
   await run("ann");
   expect(await values()).toEqual([1, 3, 1, null, 2, 2]);
-  expect(printed).toEqual([expect.stringContaining("not reverted: team/7/new")]);
+  expect(printed).toEqual([
+    "changed by an unknown user: team/7/a0",
+    "changed by an unknown user: team/7/erased",
+    expect.stringContaining("not reverted: team/7/new"),
+  ]);
   await run(undefined);
   expect(await values()).toEqual([1, 1, 1, null, 2, 2]);
 });

@@ -145,6 +145,13 @@ describe("[ROW16] after a deletion that is not awaited", () => {
     expect(content).not.toContain("Old");
   });
 
+  test("a write to the old name does not join a rename that is still loading its target", async () => {
+    const { table, peer } = await start(["acme/page", "acme/other"]);
+    delayNextRead(table, peer);
+    await Promise.all([peer.rename("acme/page", "acme/moved"), type(peer, "Fresh", "acme/page")]);
+    expect([await textOf(peer, "acme/page"), await textOf(peer, "acme/moved")]).toEqual(["Fresh", "Old"]);
+  });
+
   test("a write does not take the deletion for the arrival of the document that it loads", async () => {
     const { table, peer } = await start(["page"]);
     const answer = Promise.withResolvers();
