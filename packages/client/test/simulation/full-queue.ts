@@ -1,4 +1,4 @@
-/** The peers' queue of devices as under overload: every turn comes late, and other devices always seem to wait. */
+/** The peers' queue of devices. In a full one, every turn comes late, and other devices always seem to wait. */
 import { DeviceQueue, REAL_TIME, replaceDeviceQueue } from "@yarrow/core/src/documents/feed/device-queue.ts";
 import { oneOf } from "./chance.ts";
 
@@ -29,8 +29,7 @@ class FullQueue extends DeviceQueue {
   }
 }
 
-/** Returns the function that brings back the usual queue. */
-export function fillQueue() {
-  const usual = replaceDeviceQueue(new FullQueue(REAL_TIME));
-  return () => void replaceDeviceQueue(usual);
+/** Each run needs its own, because the timers that an earlier run has left never fire. */
+export function renewQueue(isFull): void {
+  replaceDeviceQueue(isFull ? new FullQueue(REAL_TIME) : new DeviceQueue(REAL_TIME));
 }

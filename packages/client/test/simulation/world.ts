@@ -4,7 +4,7 @@ import { WITHHELD_RETRY_MS_MAX } from "../../src/wire/collection-limits.ts";
 import { reseed } from "./chance.ts";
 import * as checks from "./checks.ts";
 import { Device } from "./device.ts";
-import { fillQueue } from "./full-queue.ts";
+import { renewQueue } from "./full-queue.ts";
 import { Ledger } from "./ledger.ts";
 import { NAMES } from "./plan.ts";
 import { Sites } from "./sites.ts";
@@ -23,7 +23,7 @@ const CALL_MS_MAX = 120_000;
 export async function run(plan) {
   reseed(plan.seed);
   const world = new World(plan.hasFullQueue);
-  const emptyQueue = plan.hasFullQueue ? fillQueue() : undefined;
+  renewQueue(plan.hasFullQueue);
   const crashed = (error) => world.report("crash", "", error?.stack ?? String(error));
   process.on("unhandledRejection", crashed);
   const play = () =>
@@ -32,7 +32,6 @@ export async function run(plan) {
       .catch(crashed)
       .finally(() => world.close());
   await runInVirtualTime(play, () => world.checkTabs()).catch(crashed);
-  emptyQueue?.();
   process.off("unhandledRejection", crashed);
   return { transcript: world.transcript, violation: world.violation };
 }
