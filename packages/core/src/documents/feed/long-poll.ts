@@ -28,9 +28,9 @@ export class LongPoll {
     if (!this.#isLate) await this.#turns.after(...events, this.#whenLate);
   }
 
-  /** Waits until the queue lets the poll be answered. */
-  async turn(): Promise<void> {
-    if (!this.#isLate) await this.#turns.next("poll", this.#whenLate);
+  /** Waits until the queue lets the poll be answered, or for one of the events. */
+  async turn(...events: readonly Wait[]): Promise<void> {
+    if (!this.#isLate) await this.#turns.next("poll", this.#whenLate, ...events);
   }
 
   /**

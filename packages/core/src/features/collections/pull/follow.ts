@@ -1,5 +1,5 @@
 /** A device's long poll for the changes after its cursor. */
-import { OUTSIDE_PAUSE_MS, PULL_CHANGES } from "@yarrow/client/wire";
+import { OUTSIDE_PAUSE_MS } from "@yarrow/client/wire";
 import type { PullLine } from "@yarrow/client/wire";
 import { whenElapsed } from "../../../base/concurrency/waits.ts";
 import type { Wait } from "../../../base/concurrency/waits.ts";
@@ -101,10 +101,11 @@ async function followSelection(following: Following, selection: Selection): Prom
     if (!isDue()) await poll.until(whenNews, whenCounted, whenElapsed(OUTSIDE_PAUSE_MS));
     if (selection.examined === examined) break;
   }
-  await poll.turn();
-  // The changes that have arrived meanwhile travel with the same answer.
-  const hasCapacity = selection.matching.size + selection.outside.size < PULL_CHANGES;
-  if (following.stop === "end-of-log" && hasCapacity) await examineBacklog(following, selection);
+  // The changes that arrive until its turn travel with the same answer.
+  const takesMore = (): boolean => following.stop === "end-of-log" && !selection.isFull;
+  if (takesMore() && !poll.isLate) await examineBacklog(following, selection);
+  await (takesMore() ? poll.turn(context.collections.watches.whileQueued(context, selection)) : poll.turn());
+  if (takesMore()) await examineBacklog(following, selection);
   return [...selection.matching];
 }
 

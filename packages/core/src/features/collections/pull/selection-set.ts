@@ -47,8 +47,11 @@ export class SelectionSet {
       for (const selection of byOperand.get(fieldOf(value, keys)) ?? []) found.add(selection);
     const probes = probesOf(name);
     const hasEnded = incarnation > 1;
-    for (const selection of this.#all)
-      if (selection.filter.passes(probes) || (hasEnded && selection.hearsEnds)) found.add(selection);
+    for (const selection of this.#all) {
+      const { filter, matching, hearsEnds } = selection;
+      const mayHold = filter.passes(probes) || (matching.size > 0 && matching.has(name));
+      if (mayHold || (hasEnded && hearsEnds)) found.add(selection);
+    }
     return found;
   }
 }

@@ -16,13 +16,13 @@ import type { PullContext } from "./pull-request.ts";
 import { valueOf } from "./record-values.ts";
 import type { RecordValue } from "./record-values.ts";
 import { SelectionSet } from "./selection-set.ts";
-import type { News, Selection } from "./selection.ts";
+import type { Selection } from "./selection.ts";
 
 type WatchParts = Pick<PullContext, "collections" | "records" | "feed" | "devices">;
 
 interface Member {
-  /** The news for which it does not want to be woken. */
-  readonly known: News;
+  /** Whether it wants to leave with what it has found. */
+  readonly isDone: () => boolean;
   readonly wake: () => void;
 }
 
@@ -33,18 +33,32 @@ export class SelectionWatches {
   readonly #byPrefix = new Map<string, SelectionWatch>();
 
   /** Wakes when the selection's `news` changes, or when its poll must read the feed by itself. */
-  whenNews({ collections, records, feed, devices }: WatchParts, selection: Selection): Wait {
+  whenNews(parts: WatchParts, selection: Selection): Wait {
     return (wake) => {
-      const { prefix } = selection.reader;
-      const watch =
-        this.#byPrefix.get(prefix) ??
-        new SelectionWatch({ collections, records, feed, devices }, selection.reader, () =>
-          this.#byPrefix.delete(prefix),
-        );
-      this.#byPrefix.set(prefix, watch);
-      watch.join(selection, wake);
-      return () => watch.leave(selection);
+      const { news } = selection;
+      return this.#join(parts, selection, { isDone: () => selection.news !== news, wake });
     };
+  }
+
+  /**
+   * Never wakes. It keeps a selection up to date while its poll waits for a turn. A poll that examined those changes
+   * afterwards would take longer the longer it has waited, and overload would feed itself.
+   */
+  whileQueued(parts: WatchParts, selection: Selection): Wait {
+    return () => this.#join(parts, selection, { isDone: () => selection.isFull, wake: () => undefined });
+  }
+
+  /** Returns the function that leaves the watch. */
+  #join({ collections, records, feed, devices }: WatchParts, selection: Selection, member: Member): () => void {
+    const { prefix } = selection.reader;
+    const watch =
+      this.#byPrefix.get(prefix) ??
+      new SelectionWatch({ collections, records, feed, devices }, selection.reader, () =>
+        this.#byPrefix.delete(prefix),
+      );
+    this.#byPrefix.set(prefix, watch);
+    watch.join(selection, member);
+    return () => watch.leave(selection);
   }
 }
 
@@ -67,9 +81,9 @@ class SelectionWatch {
     withoutContext(() => void this.#follow().catch(() => this.#releaseAll()));
   }
 
-  join(selection: Selection, wake: () => void): void {
-    if (selection.reader.after < this.#taken) return wake();
-    this.#members.set(selection, { known: selection.news, wake });
+  join(selection: Selection, member: Member): void {
+    if (selection.reader.after < this.#taken) return member.wake();
+    this.#members.set(selection, member);
     this.#selections.add(selection);
   }
 
@@ -89,7 +103,12 @@ class SelectionWatch {
   async #follow(): Promise<never> {
     const { feed, devices } = this.#parts;
     const reader = this.#reader;
-    const turns = new Turns(devices, { prefix: reader.prefix, user: undefined, isShared: true }, this.#unused.signal);
+    // It takes turns as a prefix does. Among that prefix's users, it would wait behind all the polls that it relieves.
+    const turns = new Turns(
+      devices,
+      { prefix: `\0${reader.prefix}`, user: undefined, isShared: true },
+      this.#unused.signal,
+    );
     for (;;) {
       await turns.after(feed.whenChanged(reader));
       await turns.next("transfer");
@@ -109,7 +128,7 @@ class SelectionWatch {
       if (sequence <= selection.reader.after) continue;
       try {
         selection.examine(name, record);
-        if (selection.news !== this.#members.get(selection)!.known) this.leave(selection);
+        if (this.#members.get(selection)!.isDone()) this.leave(selection);
       } catch {
         this.leave(selection);
       }

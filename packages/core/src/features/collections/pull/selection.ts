@@ -40,9 +40,13 @@ export class Selection {
     this.#hasFilter = held !== undefined;
   }
 
+  /** Whether it has as many names as one answer takes. */
+  get isFull(): boolean {
+    return this.matching.size + this.outside.size + this.ended.size >= PULL_CHANGES;
+  }
+
   get news(): News {
-    const isFull = this.outside.size + this.ended.size >= PULL_CHANGES;
-    if (this.matching.size > 0 || (this.outside.size > 0 && this.#hasFilter) || isFull) return "due";
+    if (this.matching.size > 0 || (this.outside.size > 0 && this.#hasFilter) || this.isFull) return "due";
     return this.outside.size > 0 || this.#hasDeletion ? "gathering" : "none";
   }
 
