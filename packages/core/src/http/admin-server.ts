@@ -14,6 +14,7 @@ import { CONSOLE_PATH, isConsolePath, serveConsole } from "./console-page.ts";
 import { refuseUnreadable, serve } from "./http.ts";
 import { targetOf } from "../base/network/http-messages.ts";
 import { HttpError, errorReply } from "./error-reply.ts";
+import { closeIfIdle } from "./idle-connections.ts";
 import { unlessProgressing } from "./request-timeout.ts";
 import { respond } from "./api.ts";
 import type { Api } from "./respond.ts";
@@ -59,6 +60,7 @@ export async function startAdminServer(
     });
   });
   server.on("connection", (socket) => connections.add(socket));
+  server.on("timeout", closeIfIdle);
   server.on("clientError", unlessProgressing(server, refuseUnreadable));
   const binding = await bind(server, address, " (admin)");
   const close = async (): Promise<void> => {

@@ -26,6 +26,7 @@ import type { Delays } from "../base/time/delays.ts";
 import { tcpOf } from "../links/tcp.ts";
 import { corsOfRefusal, isHealthCheck, isProbe, respondOpen } from "../http/open-routes.ts";
 import type { OpenTargets } from "../http/open-routes.ts";
+import { closeIfIdle } from "../http/idle-connections.ts";
 import { unlessProgressing } from "../http/request-timeout.ts";
 import { SessionLimit } from "../sessions/session-limit.ts";
 import { ArrivingDevices } from "./arriving-devices.ts";
@@ -94,6 +95,7 @@ export class Listener {
     this.limitSessions(new SessionLimit());
     this.#server.on("connection", (socket) => this.#onConnection(socket));
     this.#server.on("upgrade", (request, socket, head) => this.#onUpgrade(request, socket, head));
+    this.#server.on("timeout", closeIfIdle);
     this.#server.on("clientError", unlessProgressing(this.#server, refuseUnreadable));
   }
 
