@@ -22,10 +22,10 @@ export function probesOf(name: string): number[] {
 
 /** A decoded filter. It has each encoded name, and a few others. A missing one has all names. */
 export class NameFilter {
-  readonly #bytes: Uint8Array;
+  readonly bytes: Uint8Array;
 
   constructor(filter: string | undefined) {
-    this.#bytes = filter ? fromBase64(filter) : Uint8Array.of(0xff);
+    this.bytes = filter ? fromBase64(filter) : Uint8Array.of(0xff);
   }
 
   has(name: string): boolean {
@@ -34,7 +34,7 @@ export class NameFilter {
 
   /** Like `has`, for a name that is tested against many filters. */
   passes(probes: readonly number[]): boolean {
-    const bytes = this.#bytes;
+    const { bytes } = this;
     for (const probe of probes) {
       const bit = probe % (8 * bytes.length);
       if ((bytes[bit >> 3]! & (1 << (bit & 7))) === 0) return false;

@@ -11,6 +11,7 @@ import { ConflictCounts } from "../features/collections/conflict-counts.ts";
 import { LargeCollections } from "../features/collections/large-collections.ts";
 import { Listings } from "../features/collections/pull/listings.ts";
 import { SelectionWatches } from "../features/collections/pull/selection-watch.ts";
+import { BacklogPasses } from "../features/collections/pull/backlog-passes.ts";
 import { ServedRecords } from "../features/collections/served-records.ts";
 import { CursorCipher } from "../http/prefix-cursors.ts";
 import type { Sources } from "../http/route.ts";
@@ -243,6 +244,7 @@ function createSources(running: PeerContext): Sources {
       served: new ServedRecords(parts.store),
       listings: new Listings(),
       watches: new SelectionWatches(),
+      passes: new BacklogPasses(),
       staleEdits: services.features.staleEdits,
       users: services.authentication?.users,
       assertMayDelete: services.bridge.assertMayDelete,

@@ -65,6 +65,11 @@ export class ChangeFeed {
     this.synced = synced;
   }
 
+  /** The position after the last row of the log. */
+  get end(): ArrivalSequence {
+    return this.#store.lastSequence();
+  }
+
   /** The cursor of a position. A feed that starts from the default, the current position, sees every later change. */
   cursor(position: ArrivalSequence = this.#store.lastSequence()): string {
     return formatCursor(this.#store.listBoots(), position);

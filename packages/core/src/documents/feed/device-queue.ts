@@ -79,6 +79,11 @@ export class DeviceQueue {
     return this.#waiting.poll.size + this.#waiting.transfer.size;
   }
 
+  /** Whether it is loaded, or more requests are waiting than one round serves. */
+  get isCrowded(): boolean {
+    return this.isLoaded || this.size > ROUND_TURNS_MAX;
+  }
+
   get hasWaiting(): boolean {
     return this.size > 0;
   }

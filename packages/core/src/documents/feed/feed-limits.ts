@@ -7,6 +7,8 @@ export const SEEN_NAMES_MAX = 1_024;
 
 /** How long one request works before it queues again. Higher: a keystroke waits longer. */
 export const TURN_MS = 2;
+/** Under load, how long a request works before it queues, when it arrives or its time is up. */
+export const UNQUEUED_TURN_MS = 0.25;
 /** The most time and the most turns that devices get in one iteration of the event loop. */
 export const ROUND_MS_MAX = 5;
 export const ROUND_TURNS_MAX = 32;

@@ -23,24 +23,34 @@ export class LongPoll {
     return this.#isLate;
   }
 
+  /** Whether it has waited for its whole time. A poll that does not wait never is, because it must cover its backlog. */
+  get isOverdue(): boolean {
+    return this.#isLate && this.#timer !== undefined;
+  }
+
+  /** Waits for an event of the work that it shares with other polls, or until it is overdue. */
+  async untilShared(event: Wait): Promise<void> {
+    if (!this.isOverdue) await this.#turns.after(event, this.#whenLate);
+  }
+
   /** Waits for the first of the events. */
   async until(...events: readonly Wait[]): Promise<void> {
     if (!this.#isLate) await this.#turns.after(...events, this.#whenLate);
   }
 
-  /** Waits until the queue lets the poll be answered, or for one of the events. */
-  async turn(...events: readonly Wait[]): Promise<void> {
-    if (!this.#isLate) await this.#turns.next("poll", this.#whenLate, ...events);
+  /** Waits until the queue lets the poll be answered. */
+  async turn(): Promise<void> {
+    if (!this.#isLate) await this.#turns.next("poll", this.#whenLate);
   }
 
   /**
    * Call it between the steps of reading a backlog. Resolves to false if the poll should be answered with what it has,
-   * because its time is up and other devices are waiting. A poll that does not wait must cover its whole backlog.
+   * because its time is up and other devices are waiting.
    */
   async mayContinue(): Promise<boolean> {
     if (!this.#turns.isOver) return true;
     if (!this.#isLate) await this.#turns.next("transfer", this.#whenLate);
-    else if (this.#timer !== undefined && deviceQueue().hasWaiting) return false;
+    else if (this.isOverdue && deviceQueue().hasWaiting) return false;
     else await this.#turns.next("transfer");
     return true;
   }

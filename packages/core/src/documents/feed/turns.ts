@@ -1,16 +1,20 @@
-/** Divides the work of one request into turns of the queue of devices. Its first turn is free, because it is running. */
+/**
+ * Divides the work of one request into turns of the queue of devices. A request also runs when it arrives and when an
+ * event wakes it. The queue cannot limit the number of those turns, so under load they are short.
+ */
 import { firstOf, whenAborted } from "../../base/concurrency/waits.ts";
 import type { Wait } from "../../base/concurrency/waits.ts";
 import { performance } from "../../base/time/performance.ts";
+import { deviceQueue } from "./device-queue.ts";
 import type { TurnKind } from "./device-queue.ts";
-import { TURN_MS } from "./feed-limits.ts";
+import { TURN_MS, UNQUEUED_TURN_MS } from "./feed-limits.ts";
 import type { Asker, WaitingDevices } from "./waiting-devices.ts";
 
 export class Turns {
   readonly #devices: WaitingDevices;
   readonly #asker: Asker;
   readonly #signal: AbortSignal;
-  #beganMs = performance.now();
+  #endsAtMs = performance.now() + unqueuedMs();
 
   constructor(devices: WaitingDevices, asker: Asker, signal: AbortSignal) {
     this.#devices = devices;
@@ -19,12 +23,20 @@ export class Turns {
   }
 
   get isOver(): boolean {
-    return performance.now() - this.#beganMs >= TURN_MS;
+    return performance.now() >= this.#endsAtMs;
   }
 
   /** Waits for a turn, or for one of the other events. Rejects with the signal's reason. */
-  next(kind: TurnKind, ...others: readonly Wait[]): Promise<void> {
-    return this.after(this.#devices.whenTurn(kind, this.#asker), ...others);
+  async next(kind: TurnKind, ...others: readonly Wait[]): Promise<void> {
+    let isGiven = false;
+    const whenTurn = this.#devices.whenTurn(kind, this.#asker);
+    const whenGiven: Wait = (wake) =>
+      whenTurn(() => {
+        isGiven = true;
+        wake();
+      });
+    await this.after(whenGiven, ...others);
+    if (isGiven) this.#endsAtMs = performance.now() + TURN_MS;
   }
 
   /** Call it between the steps of long work. It waits only if the turn is over. */
@@ -36,6 +48,10 @@ export class Turns {
   async after(...events: readonly Wait[]): Promise<void> {
     await firstOf(...events, whenAborted(this.#signal));
     this.#signal.throwIfAborted();
-    this.#beganMs = performance.now();
+    this.#endsAtMs = performance.now() + unqueuedMs();
   }
+}
+
+function unqueuedMs(): number {
+  return deviceQueue().isCrowded ? UNQUEUED_TURN_MS : TURN_MS;
 }

@@ -12,6 +12,7 @@ import type { ConflictCounts } from "./conflict-counts.ts";
 import type { LargeCollections } from "./large-collections.ts";
 import type { Listings } from "./pull/listings.ts";
 import type { SelectionWatches } from "./pull/selection-watch.ts";
+import type { BacklogPasses } from "./pull/backlog-passes.ts";
 import type { ServedRecords } from "./served-records.ts";
 
 export interface CollectionParts {
@@ -24,6 +25,7 @@ export interface CollectionParts {
   readonly served: ServedRecords;
   readonly listings: Listings;
   readonly watches: SelectionWatches;
+  readonly passes: BacklogPasses;
   readonly reader: DocumentReader;
   readonly writer: Writer;
   readonly conflicts: PeerConflicts;

@@ -4,12 +4,14 @@ import type { PullLine } from "@yarrow/client/wire";
 import { whenElapsed } from "../../../base/concurrency/waits.ts";
 import type { Wait } from "../../../base/concurrency/waits.ts";
 import type { FeedReader } from "../../../documents/feed/change-feed.ts";
+import { deviceQueue } from "../../../documents/feed/device-queue.ts";
 import { LongPoll } from "../../../documents/feed/long-poll.ts";
+import { Backlog } from "./backlog.ts";
 import { changedNames, resume } from "./changed-names.ts";
 import type { ChangedNames } from "./changed-names.ts";
 import { untilSettled, withHeartbeat } from "./heartbeat.ts";
 import type { Follow, PullContext } from "./pull-request.ts";
-import { valueOf } from "./record-values.ts";
+import type { Membership } from "./selection-group.ts";
 import { Selection } from "./selection.ts";
 import { recordsFor } from "./send-records.ts";
 
@@ -79,55 +81,51 @@ async function followPrefix(following: Following): Promise<string[]> {
       continue;
     }
     await poll.turn();
-    const { names, end } = await readNames(following);
+    const { names, end, stop } = await changedNames(context.feed, reader, () => poll.mayContinue());
+    following.stop = stop;
     reader.after = end;
     if (names.size > 0 || following.hasNewCounts || poll.isLate) return [...names.keys()];
   }
 }
 
-/** Resolves to the changed names that match. */
+/**
+ * Resolves to the changed names that match. The prefix's watch examines all that changes while the poll waits, for
+ * whatever reason. A poll that did so itself would take longer the longer it has waited, and overload would feed itself.
+ */
 async function followSelection(following: Following, selection: Selection): Promise<string[]> {
-  const { context, poll, whenCounted } = following;
-  const whenNews = context.collections.watches.whenNews(context, selection);
-  const isDue = (): boolean => selection.news === "due" || following.hasNewCounts || poll.isLate;
-  await examineBacklog(following, selection);
-  while (selection.news === "none" && !isDue()) {
-    if (following.stop === "end-of-log") await poll.until(whenNews, whenCounted);
-    if (selection.news === "none") await examineBacklog(following, selection);
+  const { context, poll } = following;
+  const { feed, collections } = context;
+  const examineBacklog = (): Promise<Following["stop"]> => new Backlog(context, poll, selection).examine();
+  if (poll.isLate) {
+    following.stop = await examineBacklog();
+    return [...selection.matching];
   }
-  for (let left = GATHERINGS_MAX; left > 0 && !isDue(); left--) {
-    await examineBacklog(following, selection);
-    const { examined } = selection;
-    if (!isDue()) await poll.until(whenNews, whenCounted, whenElapsed(OUTSIDE_PAUSE_MS));
-    if (selection.examined === examined) break;
+  const membership = collections.watches.join(context, selection);
+  try {
+    following.stop = await examineBacklog();
+    if (following.stop === "end-of-log") await waitForNews(following, selection, membership);
+    await poll.turn();
+  } finally {
+    membership.leave();
   }
-  // The changes that arrive until its turn travel with the same answer.
-  const takesMore = (): boolean => following.stop === "end-of-log" && !selection.isFull;
-  if (takesMore() && !poll.isLate) await examineBacklog(following, selection);
-  await (takesMore() ? poll.turn(context.collections.watches.whileQueued(context, selection)) : poll.turn());
-  if (takesMore()) await examineBacklog(following, selection);
+  // The watch may be in the middle of a batch, whose rest should travel with this answer if there is time for it.
+  if (following.stop === "end-of-log" && !selection.isFull && !poll.isLate && !deviceQueue().isCrowded) {
+    await feed.synced();
+    following.stop = await examineBacklog();
+  }
   return [...selection.matching];
 }
 
-/** Examines the changes that the poll has not seen, apart from the watch. Most of their values are in memory. */
-async function examineBacklog(following: Following, selection: Selection): Promise<void> {
-  const { context, reader, poll } = following;
-  const { names, end } = await readNames(following);
-  for (const [name, { first }] of names) {
-    reader.after = first - 1;
-    if (context.turns.isOver && !(await poll.mayContinue())) {
-      following.stop = "late";
-      return;
-    }
-    selection.examine(name, await valueOf(context, name));
+async function waitForNews(following: Following, selection: Selection, membership: Membership): Promise<void> {
+  const { poll, whenCounted } = following;
+  const isDue = (): boolean =>
+    selection.news === "due" || following.hasNewCounts || poll.isLate || membership.hasEnded();
+  while (selection.news === "none" && !isDue()) await poll.until(membership.whenNews, whenCounted);
+  for (let left = GATHERINGS_MAX; left > 0 && !isDue(); left--) {
+    const { examined } = selection;
+    await poll.until(membership.whenNews, whenCounted, whenElapsed(OUTSIDE_PAUSE_MS));
+    if (selection.examined === examined) break;
   }
-  reader.after = end;
-}
-
-async function readNames(following: Following): Promise<ChangedNames> {
-  const changed = await changedNames(following.context.feed, following.reader, () => following.poll.mayContinue());
-  following.stop = changed.stop;
-  return changed;
 }
 
 async function* recordLines(context: PullContext, { announces }: Follow, names: string[]): AsyncGenerator<PullLine> {

@@ -1,9 +1,15 @@
 /** Reads the values against which selections are tested. It reads the store, so it never waits for the projection. */
+import { probesOf } from "@yarrow/client/wire";
 import { isAlive } from "@yarrow/protocol";
+import type { ArrivalSequence } from "@yarrow/replica";
 import { readInWorker, readSmallValue } from "../../records/stored-records.ts";
 import type { PullContext } from "./pull-request.ts";
 
 export interface RecordValue {
+  /** The end of the log when the read began. */
+  readonly asOf: ArrivalSequence;
+  /** The name's probes for the devices' filters. */
+  readonly probes: readonly number[];
   /** 0 if the name was never written. */
   readonly incarnation: number;
   /** The root `data`. Undefined if the record is deleted or damaged, and then it matches no selection. */
@@ -29,10 +35,11 @@ export function valueOf(parts: ValueParts, name: string): RecordValue | Promise<
 
 async function readValue({ records: { store, show, synced } }: ValueParts, name: string): Promise<RecordValue> {
   await synced();
+  const asOf = store.lastSequence();
   const row = store.readDocument(name);
   const incarnation = row?.incarnation ?? 0;
   const json =
     row && isAlive(incarnation) ? (readSmallValue(store, row) ?? (await readInWorker(show, name))) : undefined;
-  if (json === undefined) return { incarnation, value: undefined, bytes: 0 };
-  return { incarnation, value: JSON.parse(json) as unknown, bytes: BYTES_PER_CHARACTER * json.length };
+  const value: unknown = json === undefined ? undefined : JSON.parse(json);
+  return { asOf, probes: probesOf(name), incarnation, value, bytes: BYTES_PER_CHARACTER * (json?.length ?? 0) };
 }

@@ -1,64 +1,92 @@
 /**
- * The waiting selections of one prefix. It finds those that a change may concern without testing the conditions of the
- * others: by the value that an equality asks for, and by each device's filter of names.
+ * The waiting selections of one prefix. It finds those that a change may concern without visiting the others: by the
+ * values that a condition asks for, by each device's filter of names, and by the names that a poll has already noted.
  */
-import { probesOf } from "@yarrow/client/wire";
 import { fieldOf, keysOf, readingsOf } from "@yarrow/content/where";
+import { FilterIndex } from "./filter-index.ts";
 import type { RecordValue } from "./record-values.ts";
 import type { Selection } from "./selection.ts";
 
+type Index<Key> = Map<Key, Set<Selection>>;
+
 interface FieldIndex {
   readonly keys: readonly string[];
-  readonly byOperand: Map<unknown, Set<Selection>>;
+  readonly byValue: Index<unknown>;
+}
+
+/** A record can match only if this field, or one of its elements, has one of the values. */
+interface Requirement {
+  readonly path: string;
+  readonly values: readonly unknown[];
 }
 
 export class SelectionSet {
-  readonly #all = new Set<Selection>();
-  /** By the path of each selection's first equality. */
   readonly #byField = new Map<string, FieldIndex>();
-  readonly #withoutEquality = new Set<Selection>();
+  readonly #withoutRequirement = new Set<Selection>();
+  readonly #byFilter = new FilterIndex<Selection>();
+  readonly #byNotedName: Index<string> = new Map();
+  readonly #hearingEnds = new Set<Selection>();
 
   add(selection: Selection): void {
-    this.#all.add(selection);
-    const equality = equalityOf(selection);
-    if (equality === undefined) return void this.#withoutEquality.add(selection);
-    const { path, operand } = equality;
-    const index = this.#byField.get(path) ?? { keys: keysOf(path), byOperand: new Map<unknown, Set<Selection>>() };
+    this.#byFilter.add(selection);
+    if (selection.hearsEnds) this.#hearingEnds.add(selection);
+    const requirement = requirementOf(selection);
+    if (requirement === undefined) return void this.#withoutRequirement.add(selection);
+    const { path, values } = requirement;
+    const index: FieldIndex = this.#byField.get(path) ?? { keys: keysOf(path), byValue: new Map() };
     this.#byField.set(path, index);
-    index.byOperand.set(operand, (index.byOperand.get(operand) ?? new Set<Selection>()).add(selection));
+    for (const value of values) addTo(index.byValue, value, selection);
+  }
+
+  /** Makes the selection a candidate for a name that it has noted. */
+  track(selection: Selection, name: string): void {
+    addTo(this.#byNotedName, name, selection);
   }
 
   /** The selection must be in the set. */
   delete(selection: Selection): void {
-    this.#all.delete(selection);
-    const equality = equalityOf(selection);
-    if (equality === undefined) return void this.#withoutEquality.delete(selection);
-    const { byOperand } = this.#byField.get(equality.path)!;
-    const equal = byOperand.get(equality.operand)!;
-    equal.delete(selection);
-    if (equal.size === 0) byOperand.delete(equality.operand);
-    if (byOperand.size === 0) this.#byField.delete(equality.path);
+    this.#byFilter.delete(selection);
+    for (const name of selection.notedNames) deleteFrom(this.#byNotedName, name, selection);
+    this.#hearingEnds.delete(selection);
+    const requirement = requirementOf(selection);
+    if (requirement === undefined) return void this.#withoutRequirement.delete(selection);
+    const { byValue } = this.#byField.get(requirement.path)!;
+    for (const value of requirement.values) deleteFrom(byValue, value, selection);
+    if (byValue.size === 0) this.#byField.delete(requirement.path);
   }
 
   /** The selections that the record may match, that may have held it, or that want to hear of its end. */
-  candidatesFor(name: string, { incarnation, value }: RecordValue): Set<Selection> {
-    const found = new Set(this.#withoutEquality);
-    for (const { keys, byOperand } of this.#byField.values())
-      for (const selection of byOperand.get(fieldOf(value, keys)) ?? []) found.add(selection);
-    const probes = probesOf(name);
-    const hasEnded = incarnation > 1;
-    for (const selection of this.#all) {
-      const { filter, matching, hearsEnds } = selection;
-      const mayHold = filter.passes(probes) || (matching.size > 0 && matching.has(name));
-      if (mayHold || (hasEnded && hearsEnds)) found.add(selection);
+  candidatesFor(name: string, { probes, incarnation, value }: RecordValue): Set<Selection> {
+    const found = new Set(this.#withoutRequirement);
+    const include = (selections: Iterable<Selection> = []): void => {
+      for (const selection of selections) found.add(selection);
+    };
+    for (const { keys, byValue } of this.#byField.values()) {
+      const field = fieldOf(value, keys);
+      for (const one of Array.isArray(field) ? new Set<unknown>(field) : [field]) include(byValue.get(one));
     }
+    include(this.#byFilter.passing(probes));
+    include(this.#byNotedName.get(name));
+    if (incarnation > 1) include(this.#hearingEnds);
     return found;
   }
 }
 
-/** A condition that only one value of one field meets. */
-function equalityOf({ conditions }: Selection): { readonly path: string; readonly operand: unknown } | undefined {
-  return conditions.find(
-    ({ operator, path }) => operator === "$eq" || (operator === "=" && readingsOf(path).length === 1),
-  );
+/** An equality is preferred, because it usually rules out more. */
+function requirementOf({ conditions }: Selection): Requirement | undefined {
+  for (const { path, operator, operand } of conditions)
+    if (operator === "$eq" || (operator === "=" && readingsOf(path).length === 1)) return { path, values: [operand] };
+  for (const { path, operator, operand } of conditions)
+    if ((operator === "$in" || operator === "$all") && operand.length > 0) return { path, values: operand };
+  return undefined;
+}
+
+function addTo<Key>(index: Index<Key>, key: Key, selection: Selection): void {
+  index.set(key, (index.get(key) ?? new Set<Selection>()).add(selection));
+}
+
+function deleteFrom<Key>(index: Index<Key>, key: Key, selection: Selection): void {
+  const selections = index.get(key);
+  selections?.delete(selection);
+  if (selections?.size === 0) index.delete(key);
 }

@@ -3,6 +3,7 @@ import { NameFilter, PULL_CHANGES } from "@yarrow/client/wire";
 import { matcherOf } from "@yarrow/content/where";
 import type { Condition } from "@yarrow/content/where";
 import { isAlive } from "@yarrow/protocol";
+import type { ArrivalSequence } from "@yarrow/replica";
 import type { FeedReader } from "../../../documents/feed/change-feed.ts";
 import type { Follow } from "./pull-request.ts";
 import type { RecordValue } from "./record-values.ts";
@@ -27,7 +28,10 @@ export class Selection {
   readonly ended: Map<string, number> = new Map();
   /** How many changes it has been told. */
   examined = 0;
+  /** Lets the watch tell it of the later changes of each name that it notes. */
+  onNoted: ((name: string) => void) | undefined;
   readonly #matches: (value: unknown) => boolean;
+  readonly #notedAsOf = new Map<string, ArrivalSequence>();
   readonly #hasFilter: boolean;
   #hasDeletion = false;
 
@@ -40,9 +44,13 @@ export class Selection {
     this.#hasFilter = held !== undefined;
   }
 
-  /** Whether it has as many names as one answer takes. */
+  /** Whether it has noted as many names as one answer takes. */
   get isFull(): boolean {
-    return this.matching.size + this.outside.size + this.ended.size >= PULL_CHANGES;
+    return this.#notedAsOf.size >= PULL_CHANGES;
+  }
+
+  get notedNames(): Iterable<string> {
+    return this.#notedAsOf.keys();
   }
 
   get news(): News {
@@ -50,18 +58,26 @@ export class Selection {
     return this.outside.size > 0 || this.#hasDeletion ? "gathering" : "none";
   }
 
-  /** Notes the present state of a changed name. It replaces what an earlier change of that name has noted. */
-  examine(name: string, { incarnation, value }: RecordValue): void {
+  /** Notes the state of a changed name. It replaces what an earlier state of that name has noted. */
+  examine(name: string, { asOf, probes, incarnation, value }: RecordValue): void {
     this.examined++;
-    if (this.#matches(value)) {
+    const isMatch = this.#matches(value);
+    const mayHold = this.filter.passes(probes);
+    const hasEnded = this.hearsEnds && incarnation > 1;
+    if (!isMatch && !mayHold && !hasEnded && !this.matching.has(name)) return;
+    // The poll and the watch read at the same time, and the read of a large state can end after that of a later one.
+    if (asOf < (this.#notedAsOf.get(name) ?? 0)) return;
+    this.#notedAsOf.set(name, asOf);
+    this.onNoted?.(name);
+    if (isMatch) {
       this.matching.add(name);
       this.outside.delete(name);
       this.ended.delete(name);
       return;
     }
     this.matching.delete(name);
-    if (this.filter.has(name)) this.outside.add(name);
-    if (!this.hearsEnds || incarnation <= 1) return;
+    if (mayHold) this.outside.add(name);
+    if (!hasEnded) return;
     this.ended.set(name, incarnation);
     this.#hasDeletion ||= !isAlive(incarnation);
   }
