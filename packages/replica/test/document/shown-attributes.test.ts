@@ -19,6 +19,9 @@ const delta =
 
 test.each([
   ["Tiptap's mention", element("mention", { id: "u7", label: "Greta Lind" }), "Greta Lind"],
+  ["Tiptap's mention without a label", element("mention", { id: "Greta Lind" }), "Greta Lind"],
+  ["Tiptap's mention with a null label", element("mention", { id: "ann", label: null }), "ann"],
+  ["the id of a block", element("blockContainer", { id: "b7" }), ""],
   ["Tiptap's image", element("image", { src: "v.png", alt: "Valve", title: "Data: 2024" }), "Valve\nData: 2024"],
   [
     "BlockNote's file",

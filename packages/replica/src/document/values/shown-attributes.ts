@@ -2,7 +2,7 @@
  * Collects the attributes of rich text that a reader sees or follows, such as a mention's label, a caption or a link's
  * address. The others would add words such as `left` and `noopener` to every page.
  */
-import type * as Y from "yjs";
+import * as Y from "yjs";
 import type { SharedType } from "./type-name.ts";
 
 /** `link` is Quill's name, `altText` is Lexical's, and `latex` and `equation` hold formulas. */
@@ -32,9 +32,10 @@ export class ShownAttributes {
     return [...this.#values].join("\n");
   }
 
-  addElement({ _map: attributes }: SharedType): void {
+  addElement(element: SharedType): void {
+    const attributes = element._map;
     if (attributes.size === 0) return;
-    const keys: string[] = [];
+    const keys = showsId(element) ? ["id"] : [];
     for (const key of attributes.keys()) if (ELEMENT_KEYS.has(key)) keys.push(key);
     // The map's own order depends on the order in which updates arrived.
     for (const key of keys.sort()) {
@@ -55,4 +56,10 @@ export class ShownAttributes {
   #add(value: unknown): void {
     if (typeof value === "string" && value !== "" && !DATA_ADDRESS.test(value)) this.#values.add(value);
   }
+}
+
+/** Tiptap shows the id of a mention that has no label. */
+function showsId(element: SharedType): boolean {
+  if (!(element instanceof Y.XmlElement) || element.nodeName !== "mention") return false;
+  return element.hasAttribute("id") && typeof element.getAttribute("label") !== "string";
 }
