@@ -30,16 +30,17 @@ const MARKDOWN_HEADING = /^# +(.+)/m;
 /** The innermost blocks of the usual editors. Their marks and inline nodes have other names. */
 const XML_BLOCK_END = /<\/(?:heading|paragraph|title|p|h\d)>/;
 const XML_HEADING = /<(heading|title|h1)\b[^>]*>(.*?)<\/\1>/;
-/** Tags and the escapes of punctuation, neither of which has words. */
-const XML_MARKUP = /<[^>]*>?|&#?\w+;/g;
+/** Empty elements, such as line breaks, and the escapes of punctuation end a word. The tags of marks do not. */
+const XML_SEPARATOR = /<[^/>][^>]*><\/[^>]*>|&#?\w+;/g;
+const XML_TAG = /<[^>]*>?/g;
 
-export function searchFieldsOf({ name, kinds, body }: FieldSource): SearchFields {
+export function searchFieldsOf({ name, kinds, body }: FieldSource, text: string): SearchFields {
   const roots = JSON.parse(body ?? "{}") as Fields;
   const integers = new Set<number>();
   collectIntegers(roots["data"], integers);
   return {
     nameTerms: termsOf(endOfName(name)),
-    titleTerms: termsOf(titleOf(roots, JSON.parse(kinds ?? "{}") as Fields)),
+    titleTerms: termsOf(titleOf(roots, JSON.parse(kinds ?? "{}") as Fields, text)),
     integers: [...integers].join(" "),
   };
 }
@@ -59,13 +60,13 @@ function collectIntegers(value: unknown, integers: Set<number>): void {
 }
 
 /** The first candidate that is short enough for a title. */
-function titleOf(roots: Fields, kinds: Fields): string {
-  for (const candidate of titleCandidates(roots, kinds))
+function titleOf(roots: Fields, kinds: Fields, text: string): string {
+  for (const candidate of titleCandidates(roots, kinds, text))
     if (typeof candidate === "string" && candidate.length <= TITLE_LENGTH_MAX && /\S/.test(candidate)) return candidate;
   return "";
 }
 
-function* titleCandidates(roots: Fields, kinds: Fields): Generator {
+function* titleCandidates(roots: Fields, kinds: Fields, text: string): Generator {
   const record = roots["data"] as Fields | undefined;
   yield record?.["title"];
   yield record?.["name"];
@@ -74,6 +75,9 @@ function* titleCandidates(roots: Fields, kinds: Fields): Generator {
     const value = roots[root];
     if (typeof value !== "string") continue;
     const beginning = value.slice(0, TITLE_REACH_LENGTH);
+    // Slate's blocks have no tags, so only the document's text shows where the first one ends.
+    if (kinds[root] === "xml" && Object.keys(roots).length === 1 && !XML_BLOCK_END.test(beginning))
+      yield text.split("\n", 1)[0];
     yield* kinds[root] === "xml" ? richTextTitles(beginning) : plainTextTitles(beginning);
   }
 }
@@ -90,7 +94,7 @@ function* plainTextTitles(text: string): Generator<string | undefined> {
 }
 
 function* richTextTitles(xml: string): Generator<string | undefined> {
-  const withoutMarkup = (part: string): string => part.replaceAll(XML_MARKUP, (found) => (found[0] === "&" ? " " : ""));
+  const withoutMarkup = (part: string): string => part.replaceAll(XML_SEPARATOR, " ").replaceAll(XML_TAG, "");
   const heading = XML_HEADING.exec(xml);
   if (heading !== null && withoutMarkup(xml.slice(0, heading.index)).length <= TITLE_LENGTH_MAX)
     yield withoutMarkup(heading[2]!);

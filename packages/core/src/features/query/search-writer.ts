@@ -39,7 +39,8 @@ export class SearchWriter {
       if (before !== undefined) this.#removeText.run(id);
       if (after !== undefined) this.#addText.run(id, indexedText(`${after.text}\n${after.attributes}`));
     }
-    this.#updateFields(id, before && this.#readFields.get(id), after && searchFieldsOf(this.#readSource.get(id)!));
+    const fields = after && searchFieldsOf(this.#readSource.get(id)!, after.text);
+    this.#updateFields(id, before && this.#readFields.get(id), fields);
   }
 
   #updateFields(id: DocumentId, before: SearchFields | undefined, after: SearchFields | undefined): void {

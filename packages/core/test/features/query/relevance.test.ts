@@ -1,5 +1,6 @@
 /** What a search covers besides the text, and how it ranks. */
 import { describe, expect, it } from "vitest";
+import * as Y from "yjs";
 import { searchFieldsOf } from "../../../src/features/query/search-fields.ts";
 import { startTenants } from "../../http/prefix-tenants.ts";
 import { startPeer } from "../../peers.ts";
@@ -43,6 +44,7 @@ describe("[TEN21] titles", () => {
       { default: '<image></image><heading level="1"><b>R</b>&amp;D pl<i>an</i></heading>' },
       "r d plan",
     ],
+    ["a heading with a line break", { default: "<heading>Plan<hardbreak></hardbreak>B</heading>" }, "plan b"],
     [
       "a short first paragraph",
       { default: `<paragraph>Plan</paragraph><p>${long}</p><heading>Other</heading>` },
@@ -50,7 +52,18 @@ describe("[TEN21] titles", () => {
     ],
   ])("come from %s", (_title, roots, titleTerms) => {
     const kinds = JSON.stringify({ default: "xml" });
-    expect(searchFieldsOf({ name: "a/b", kinds, body: JSON.stringify(roots) })).toMatchObject({ titleTerms });
+    expect(searchFieldsOf({ name: "a/b", kinds, body: JSON.stringify(roots) }, "")).toMatchObject({ titleTerms });
+  });
+
+  it("come from the first block of Slate, which has no tags", async () => {
+    const peer = await startPeer();
+    const pages = { page: ["Onboarding", long], note: ["Week", "Onboarding, onboarding."] };
+    for (const [name, blocks] of Object.entries(pages)) {
+      const doc = new Y.Doc();
+      doc.get("content", Y.XmlText).applyDelta(blocks.map((text) => ({ insert: new Y.XmlText(text) })));
+      await peer.importUpdate(name, Y.encodeStateAsUpdate(doc));
+    }
+    expect((await peer.search("onboarding", PATIENT)).results).toMatchObject([{ name: "page" }, { name: "note" }]);
   });
 
   it("rank a document without changing which ones match, and follow an edit", async () => {
