@@ -2,7 +2,11 @@
  * Scrubs erased content from `query.db`, and shrinks that file. All spaces share the projection thread, so both work in
  * short steps, and neither blocks on a reader.
  *
- * Each can be abandoned between any two steps, and repeated from its beginning. Queries may read the file meanwhile.
+ * Each can be abandoned between any two steps, and repeated from its beginning.
+ *
+ * While the file is scrubbed, nothing in this process may open it. A writer would reuse pages that the scrubber takes for
+ * free, and closing the scrubber's descriptor releases the POSIX locks of all connections in the process. Queries may
+ * continue: their processes have their own locks, their connections are read-only, and only unused bytes change.
  */
 import fs from "node:fs";
 import path from "node:path";

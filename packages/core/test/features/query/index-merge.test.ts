@@ -1,13 +1,16 @@
 /** An erasure in each state of FTS5's merges. These tests fail if a new SQLite breaks the rules of `index-merge.ts`. */
-import { cpSync } from "node:fs";
+import { cpSync, statSync } from "node:fs";
 import { join } from "node:path";
 import Database from "better-sqlite3";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { congruential } from "@yarrow/testing/random";
 import { seeds } from "@yarrow/testing/rounds";
+import { performance } from "../../../src/base/time/performance.ts";
 import { FULL_TEXT_TABLES } from "../../../src/features/query/index-merge.ts";
 import { shrinkProjection, wipeProjection } from "../../../src/features/query/projection-cleanup.ts";
 import { hasProjection } from "../../../src/features/query/projection-table.ts";
+import { openProjection } from "../../../src/features/query/query-connection.ts";
+import { SCRUB_STEP_MS } from "../../../src/features/query/query-limits.ts";
 import { temporaryFolder } from "../../peers.ts";
 import { fillerOf, secretOf, secretsIn } from "./secrets.ts";
 import { inFile, openTable, put, wipe } from "./tables.ts";
@@ -116,6 +119,40 @@ it.each(seeds(10))("[ERA1, ERA5] writes, merges, erasures and crashes leave no e
     folder,
     [...keysOf.values()].map((keys) => keys.at(-1)),
   );
+});
+
+it("[QRY37, ERA1] queries between the steps of the scrubbing read a sound file, and bring no word back", () => {
+  const folder = temporaryFolder();
+  const file = join(folder, "query.db");
+  const table = openTable(folder);
+  put(table, 1, page("erased", 20_000));
+  put(table, 2, page("kept", 20_000));
+  const textsIn = (database) => database.prepare("SELECT text FROM documents").pluck().all();
+  // Like the connection that finds share, this one has the erased text in its cache.
+  const lasting = openProjection(file);
+  onTestFinished(() => void lasting.close());
+  const [, kept] = textsIn(lasting);
+  table.transaction(() => table.remove(1));
+
+  // Every step is as short as possible.
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => 2 * SCRUB_STEP_MS * clock.mock.calls.length);
+  onTestFinished(() => clock.mockRestore());
+  const close = vi.fn<() => void>(() => table.close());
+  const interludes = [];
+  for (const interlude of wipeProjection(folder, table, close)) {
+    if (close.mock.calls.length === 0) continue;
+    interludes.push(interlude);
+    const fresh = openProjection(file);
+    expect(fresh.pragma("integrity_check", { simple: true })).toBe("ok");
+    expect([fresh, lasting].map(textsIn)).toEqual([[kept], [kept]]);
+    fresh.close();
+    expect(statSync(`${file}-wal`).size).toBe(0);
+  }
+  lasting.close();
+  expect(interludes.length).toBeGreaterThan(3);
+  expect(new Set(interludes)).toEqual(new Set(["hold"]));
+  expect(secretsIn(folder, ["erased", "kept"])).toEqual(["kept"]);
+  expectIndexed(folder, ["kept"]);
 });
 
 it("[QRY37] each step of an erasure writes a small part of a large index", () => {
