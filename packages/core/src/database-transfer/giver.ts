@@ -22,7 +22,6 @@ import type { LogLine } from "../base/monitoring/log.ts";
 import { Slots } from "../base/concurrency/shared-slots.ts";
 import { unlessAborted } from "../base/concurrency/unless-aborted.ts";
 import { truncateReason } from "../base/network/web-sockets.ts";
-import { hasProjection } from "../features/query/projection-table.ts";
 import type { LinkVerdict } from "../links/link-guard.ts";
 import type { PeerCredentials } from "../members/credentials.ts";
 import { DATABASE_FILE } from "../store/database-file.ts";
@@ -51,6 +50,7 @@ export interface GiverParts {
   readonly clock: () => number;
   /** Stores how far the background work has come, so that the receiver does not repeat it. */
   readonly saveProgress: () => Promise<void>;
+  readonly mayCopyProjection: () => boolean;
 }
 
 /** A request that the link guard has admitted. */
@@ -178,7 +178,8 @@ export class TransferGiver {
 
   async #copyAndSend(transfer: Transfer): Promise<number> {
     const { folder } = this.#parts.store;
-    const names = transfer.request.wantsProjection && hasProjection(folder) ? TRANSFER_FILES : [DATABASE_FILE];
+    const names =
+      transfer.request.wantsProjection && this.#parts.mayCopyProjection() ? TRANSFER_FILES : [DATABASE_FILE];
     const withLogs = names.flatMap((name) => [name, `${name}-wal`]);
     const bytes = await sizeOf(folder, withLogs);
     await checkUploadMayGrow(folder, bytes);

@@ -208,7 +208,11 @@ export class PeerServices {
       problems: this.problems,
       ended: () => this.idle.postpone(),
     });
-    this.transfers = new TransferGiver({ ...parts, saveProgress: () => this.features.queue.saveMarks() });
+    this.transfers = new TransferGiver({
+      ...parts,
+      saveProgress: () => this.features.queue.saveMarks(),
+      mayCopyProjection: () => this.queries.mayBeCopied,
+    });
     this.features = this.#createFeatures();
     this.demotion = new PeerDemotion({ ...parts, features: this.features, peerNames: this.peerNames });
     this.features.conflicts.onChanged((name, count) => this.#conflictWatch.changed(name, count));

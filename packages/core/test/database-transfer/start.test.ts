@@ -1,13 +1,13 @@
 /** What a peer has after a start from a copy, and what it must not have. */
 import { join } from "node:path";
 import Database from "better-sqlite3";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import { LONG } from "@yarrow/testing/rounds";
 import { awaitedBy, namesAt, put, statusOf } from "../deploys/instances.ts";
 import { cut } from "../features/conflicts/outage.ts";
 import { settle as settlePeers, temporaryFolder, until } from "../peers.ts";
 import { releasesWith, unpackStored } from "@yarrow/acceptance/releases/stored-data/stored.ts";
-import { atStage, filesWith, hasStaging, outcomeOf, startGiver, startReceiver } from "./transfers.ts";
+import { atStage, filesWith, hasStaging, outcomeOf, startGiver, startLogged, startReceiver } from "./transfers.ts";
 
 const MARKDOWN = { format: "markdown" };
 
@@ -75,6 +75,28 @@ it("[DBT1] projects only what the giver's projection lacks", LONG, async () => {
     ["shop/late", null],
     ["shop/settings", 1],
   ]);
+});
+
+it("[DBT1, QRY38] gets no projection until the giver has scrubbed it after an upgrade", LONG, async () => {
+  const earlier = await startGiver({ query: true });
+  await earlier.close();
+  const reader = new Database(join(earlier.data, "query.db"));
+  onTestFinished(() => void reader.close());
+  reader.exec(`UPDATE documents SET body = '{"copied":true}'; INSERT INTO upgrade_tasks VALUES ('scrub')`);
+  // The scrubbing waits for this transaction.
+  reader.exec("BEGIN; SELECT * FROM documents");
+  const giver = await startLogged([], { data: earlier.data });
+  await giver.search("blue");
+  const receive = async () => {
+    const receiver = await startReceiver([giver], { query: true });
+    await receiver.ready();
+    const { rows } = await receiver.query("SELECT body ->> 'copied' FROM documents");
+    return { outcome: outcomeOf(receiver), rows };
+  };
+  expect(await receive()).toEqual({ outcome: "copy", rows: [[null]] });
+  reader.close();
+  await settle(giver);
+  expect(await receive()).toEqual({ outcome: "copy", rows: [[1]] });
 });
 
 it("[DBT1] merges a write on a base from before the deploy", LONG, async () => {

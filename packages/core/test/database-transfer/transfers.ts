@@ -10,7 +10,7 @@ import { withDelays } from "../delays.ts";
 /** No transfer stalls unless a test makes it, however busy the machine is. */
 const NO_STALLS = withDelays({ transferStallMs: 120_000 });
 
-async function startLogged(peers, options) {
+export async function startLogged(peers, options) {
   const lines = [];
   const log = (line) => void lines.push(line);
   const peer = await start(peers, { databaseTransfer: true, ...NO_STALLS, log, ...options });

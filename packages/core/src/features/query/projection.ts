@@ -67,7 +67,8 @@ export class Projection {
   /** The full-text indexes that have been asked for. */
   readonly #textIndexes = new Set<TextIndex>();
   #unfilled: Unfilled = new Map();
-  #upgradeTasks: ReadonlySet<UpgradeTask> = new Set();
+  /** Undefined until the thread has reported them. */
+  #upgradeTasks: ReadonlySet<UpgradeTask> | undefined;
   #lastDocument: DocumentId = 0;
   #tenancy: Tenancy<ProjectionCommand> | undefined;
   /** Resolves when no earlier tenancy uses the folder any more. */
@@ -128,6 +129,11 @@ export class Projection {
     return this.#sequence < this.#delayedThrough;
   }
 
+  /** Whether the thread may scrub the file without a call of {@link wipe}, as it does after an upgrade. */
+  get mayScrubUnasked(): boolean {
+    return this.#upgradeTasks?.has("scrub") ?? true;
+  }
+
   /** Identifies the projection's content: the same query on the same version gives the same rows. */
   get version(): string {
     return `${this.#builds}.${this.#revisions}.${this.#unfilled.size}.${Math.max(this.#sequence, this.#seen)}`;
@@ -139,7 +145,9 @@ export class Projection {
   }
 
   get state(): ProjectionState {
-    return this.stateFor(TEXT_INDEXES.filter((index) => this.#textIndexes.has(index) || this.#upgradeTasks.has(index)));
+    return this.stateFor(
+      TEXT_INDEXES.filter((index) => this.#textIndexes.has(index) || this.#upgradeTasks?.has(index) === true),
+    );
   }
 
   /** The state for a query that reads these full-text indexes. Filling one counts as building. */
@@ -263,7 +271,7 @@ export class Projection {
     const { state } = this;
     if (state.state === "failing") return `retrying after a failure (${state.detail})`;
     if (state.state === "building") return "building the index for queries";
-    if (this.#upgradeTasks.has("scrub")) return "scrubbing free space";
+    if (this.mayScrubUnasked) return "scrubbing free space";
     return this.#following || this.#isBehind() ? "indexing recent writes" : undefined;
   }
 

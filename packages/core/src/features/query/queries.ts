@@ -110,6 +110,11 @@ export class Queries {
     return this.#firstBuild?.isAwaited === true;
   }
 
+  /** Whether another thread may open the projection's file. It must close the file before {@link wipe} is called. */
+  get mayBeCopied(): boolean {
+    return this.#projection?.mayScrubUnasked === false && hasProjection(this.#options.folder);
+  }
+
   get status(): QueryStatus {
     const { enabled } = this.#options;
     if (enabled === false) return { state: "off", lagMs: undefined, progress: undefined };
