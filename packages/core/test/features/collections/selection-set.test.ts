@@ -51,6 +51,14 @@ it.each([1, { $eq: 1 }, { $in: [1, 2] }, { $all: [1, 2] }])("[DEV3] another valu
   expect(set.candidatesFor("a/other", stateOf("a/other", { n: 3 })).size).toBe(0);
 });
 
+it("[DEV3] a condition that all selections share does not make them all candidates", () => {
+  const set = new SelectionSet();
+  for (let crew = 0; crew < 1_000; crew++) set.add(selectionOf({ active: true, crew, status: "open" }));
+  const found = set.candidatesFor("a/job", stateOf("a/job", { active: true, crew: 500, status: "open" }));
+  expect([...found].map(({ conditions }) => conditions[1].operand)).toContain(500);
+  expect(found.size).toBeLessThanOrEqual(3);
+});
+
 it("[DEV4] a state that was read slowly does not replace a later one", () => {
   const selection = selectionOf({ n: 1 }, ["a/job"]);
   selection.examine("a/job", stateOf("a/job", { n: 1 }, { asOf: 8 }));

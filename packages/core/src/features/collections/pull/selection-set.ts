@@ -22,6 +22,7 @@ interface Requirement {
 
 export class SelectionSet {
   readonly #byField = new Map<string, FieldIndex>();
+  readonly #requirements = new Map<Selection, Requirement>();
   readonly #withoutRequirement = new Set<Selection>();
   readonly #byFilter = new FilterIndex<Selection>();
   readonly #byNotedName: Index<string> = new Map();
@@ -30,8 +31,9 @@ export class SelectionSet {
   add(selection: Selection): void {
     this.#byFilter.add(selection);
     if (selection.hearsEnds) this.#hearingEnds.add(selection);
-    const requirement = requirementOf(selection);
+    const requirement = this.#rarestRequirementOf(selection);
     if (requirement === undefined) return void this.#withoutRequirement.add(selection);
+    this.#requirements.set(selection, requirement);
     const { path, values } = requirement;
     const index: FieldIndex = this.#byField.get(path) ?? { keys: keysOf(path), byValue: new Map() };
     this.#byField.set(path, index);
@@ -48,7 +50,8 @@ export class SelectionSet {
     this.#byFilter.delete(selection);
     for (const name of selection.notedNames) deleteFrom(this.#byNotedName, name, selection);
     this.#hearingEnds.delete(selection);
-    const requirement = requirementOf(selection);
+    const requirement = this.#requirements.get(selection);
+    this.#requirements.delete(selection);
     if (requirement === undefined) return void this.#withoutRequirement.delete(selection);
     const { byValue } = this.#byField.get(requirement.path)!;
     for (const value of requirement.values) deleteFrom(byValue, value, selection);
@@ -70,15 +73,27 @@ export class SelectionSet {
     if (incarnation > 1) include(this.#hearingEnds);
     return found;
   }
+
+  /** A condition that all devices share, such as an open status, would rule out none of them. */
+  #rarestRequirementOf(selection: Selection): Requirement | undefined {
+    let rarest: Requirement | undefined;
+    let fewest = Infinity;
+    for (const requirement of requirementsOf(selection)) {
+      const byValue = this.#byField.get(requirement.path)?.byValue;
+      const sharing = requirement.values.reduce<number>((sum, value) => sum + (byValue?.get(value)?.size ?? 0), 0);
+      if (sharing >= fewest) continue;
+      rarest = requirement;
+      fewest = sharing;
+    }
+    return rarest;
+  }
 }
 
-/** An equality is preferred, because it usually rules out more. */
-function requirementOf({ conditions }: Selection): Requirement | undefined {
-  for (const { path, operator, operand } of conditions)
-    if (operator === "$eq" || (operator === "=" && readingsOf(path).length === 1)) return { path, values: [operand] };
-  for (const { path, operator, operand } of conditions)
-    if ((operator === "$in" || operator === "$all") && operand.length > 0) return { path, values: operand };
-  return undefined;
+function* requirementsOf({ conditions }: Selection): Generator<Requirement> {
+  for (const { path, operator, operand } of conditions) {
+    if (operator === "$eq" || (operator === "=" && readingsOf(path).length === 1)) yield { path, values: [operand] };
+    if ((operator === "$in" || operator === "$all") && operand.length > 0) yield { path, values: operand };
+  }
 }
 
 function addTo<Key>(index: Index<Key>, key: Key, selection: Selection): void {
