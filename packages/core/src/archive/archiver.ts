@@ -190,8 +190,8 @@ export class Archiver {
     };
     // Maintenance does not wait for this peer to mark the archive.
     const historyMs = this.#identity.keepsDeleted ? undefined : this.#parts.historyMs;
-    const keys = this.#keys;
-    const maintenance = new Maintenance({ storage, keepMs, historyMs, keys, written, now: Date.now, hasChanged });
+    const archive = { storage, keys: this.#keys, clusterId: this.#identity.clusterId };
+    const maintenance = new Maintenance({ ...archive, keepMs, historyMs, written, now: Date.now, hasChanged });
     signal.addEventListener("abort", () => this.#resumeLanes(true));
     const stopPolling = onInterval(this.#delays.turnMs, () => this.#resumeIdleLanes());
     const leave = batches.join((share) => (this.#batchBytes = Math.max(BATCH_BYTES_MIN, BATCH_BYTES * share)));

@@ -4,6 +4,7 @@
  * loses nothing.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import type { ClusterId } from "@yarrow/protocol";
 import { Slots } from "../base/concurrency/shared-slots.ts";
 import { ArchiveReader } from "./archive-reader.ts";
 import { isBaseDue } from "./base-schedule.ts";
@@ -41,6 +42,7 @@ const rounds = new Slots(4, RETRY_MS);
 export interface MaintenanceParts {
   readonly storage: ObjectStore;
   readonly keys: KeyMaker;
+  readonly clusterId: ClusterId;
   readonly keepMs: number | undefined;
   /** The peer's history window, for which bases keep deleted content. Without it, they keep all of it. */
   readonly historyMs?: number | undefined;
@@ -144,11 +146,11 @@ export class Maintenance {
 
   /**
    * Among the peers that wrote recently, the one with the smallest id does the maintenance. Once retention has removed
-   * the whole log, any peer does, because the bases may still have deleted content to drop.
+   * the whole log, any peer of its cluster does, because the bases may still have deleted content to drop.
    */
-  #isOurs({ log }: Contents): boolean {
+  #isOurs({ log, clusterId }: Contents): boolean {
     const present = log.filter(({ writtenMs }) => writtenMs > this.#parts.now() - PRESENT_MS);
     const [first] = (present.length === 0 ? log : present).map(({ peer }) => peer).sort();
-    return first === undefined || first === this.#parts.keys.peer;
+    return first === undefined ? clusterId === this.#parts.clusterId : first === this.#parts.keys.peer;
   }
 }

@@ -28,7 +28,7 @@ export class AgingArchive {
   }
 
   /** Without `historyMs`, its bases keep all deleted content, as those of releases before 0.13.0 do. */
-  maintenance(periods: { keepMs?: number; historyMs?: number } = {}): Maintenance {
+  maintenance(periods: { keepMs?: number; historyMs?: number; clusterId?: string } = {}): Maintenance {
     const { storage, keys } = this;
     const now = () => this.nowMs;
     return new Maintenance({ storage, keys, keepMs: undefined, written() {}, now, hasChanged: () => true, ...periods });

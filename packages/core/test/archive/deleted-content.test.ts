@@ -10,7 +10,7 @@ import { ArchiveReader } from "../../src/archive/archive-reader.ts";
 import { Archiver } from "../../src/archive/archiver.ts";
 import { listContents, sourcesAt } from "../../src/archive/contents.ts";
 import { mergeByAge } from "../../src/archive/deleted-content.ts";
-import { KEEP_DELETED_KEY } from "../../src/archive/keys.ts";
+import { KEEP_DELETED_KEY, clusterKey } from "../../src/archive/keys.ts";
 import { readDocument } from "../../src/archive/read-archive.ts";
 import { PART_BYTES } from "../../src/archive/union.ts";
 import { writeBase } from "../../src/archive/write-base.ts";
@@ -77,6 +77,24 @@ it("[ARC17] an idle archive rewrites the pieces of an earlier release once", asy
   const objects = await runFor(2, archive.maintenance(DAILY));
   expect(await archive.holds("secret")).toBe(false);
   expect(await runFor(3, archive.maintenance(DAILY))).toEqual(objects);
+});
+
+it("[ARC17] a peer of another cluster leaves an idle archive alone", async () => {
+  const { archive } = await withOverwrittenSecret();
+  const clusterId = "a".repeat(32);
+  await archive.storage.put(clusterKey(clusterId), Buffer.from("\n"));
+  const runTwice = async (setting) => {
+    for (let turn = 0; turn < 2; turn++) {
+      archive.nowMs += 2 * DAY_MS;
+      await archive.maintenance(setting).turn(signal);
+    }
+    return archive.list("");
+  };
+  const objects = await runTwice({ keepMs: DAY_MS, clusterId });
+  expect(await archive.list("log/")).toEqual([]);
+  expect(await runTwice({ ...DAILY, clusterId: "b".repeat(32) })).toEqual(objects);
+  await runTwice({ ...DAILY, clusterId });
+  expect(await archive.holds("secret")).toBe(false);
 });
 
 it("[ARC16] a base keeps the value that a merge has hidden", async () => {
