@@ -21,6 +21,7 @@ import { createRandom } from "./random.ts";
 
 const NAMES = ["page", "site", "customer"];
 const STEPS = 30;
+const SEEDS = process.env["TEST_SEEDS"]?.match(/\d+/g)?.map(Number) ?? seeds(3);
 
 /** A real peer, whose new rows the test takes out after each step to give them an earlier time. */
 async function startOffice() {
@@ -90,7 +91,7 @@ async function restoreAndReturn(url, at, recent, others) {
   return { hasOldValue, states: { restored, withRecent, withAll } };
 }
 
-it.each(seeds(3))("[ARC16] seed %i: restores agree, also when offline devices return", LONG, async (seed) => {
+it.each(SEEDS)("[ARC16] seed %i: restores agree, also when offline devices return", LONG, async (seed) => {
   const random = createRandom(seed);
   const periods = seed % 2 ? { keepMs: 3 * DAY_MS, historyMs: DAY_MS } : { keepMs: DAY_MS, historyMs: 7 * DAY_MS };
   const windowMs = Math.min(periods.keepMs, periods.historyMs);
