@@ -107,7 +107,7 @@ export class UnsentDocuments implements UnsentSource {
     for (const name of failed) await this.#read(name);
     this.unreadable = names ? undefined : this.#client.offline;
     this.isLoaded = true;
-    this.isComplete ||= !hasDeferred;
+    this.isComplete = !hasDeferred;
     this.#changed();
   }
 

@@ -2,6 +2,7 @@
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 import { until } from "@yarrow/core/test/peers.ts";
+import { UnsentDocuments } from "../../src/outbox/documents.ts";
 import { browserStorage } from "../../src/storage/indexed-db.ts";
 import { storedText, textOf } from "../clients.ts";
 import { CURRENT, PREVIOUS, startDevice } from "../storage/aging.ts";
@@ -128,6 +129,17 @@ describe("an edit of 0.12.0 in a copy that seems saved", () => {
     await expect.poll(() => storedText(device.peer, "z")).toBe("unsaved");
     expect(next.opened[0]).toBe("z");
     next.release();
+  });
+
+  it("[WEB191] keeps the outbox from being saved if another scan fails during the first", async () => {
+    const device = await startBrowser(CURRENT, PREVIOUS);
+    const { client } = device.openPage(CURRENT, { isOnline: false });
+    const documents = new UnsentDocuments(client, () => {});
+    const loaded = documents.load();
+    vi.spyOn(client.storage, "copies").mockRejectedValueOnce(new Error("the disk has failed"));
+    await Promise.all([loaded, documents.refresh(true)]);
+    expect([documents.unreadable, documents.isComplete]).toEqual([undefined, false]);
+    documents.close();
   });
 
   it("[WEB191] is sent by sendOfflineEdits", async () => {
