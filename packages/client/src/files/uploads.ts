@@ -58,7 +58,10 @@ export interface Entry {
 type TabMessage = readonly [id: string, news: "stored" | "sent" | "discarded" | "ended" | number, when?: "soon"];
 
 /** What tells a file's document from others of its name. */
-export type Binding = Pick<UnsentFile, "writers" | "isCertain" | "awaitsDocument" | "replaced" | "incarnation">;
+export type Binding = Pick<
+  UnsentFile,
+  "writers" | "isCertain" | "isUnlisted" | "awaitsDocument" | "replaced" | "incarnation"
+>;
 
 /**
  * Emits `update` after any change, `scanned` after a read of the store, and `added`, `discarded` and `finished` with an
@@ -140,10 +143,19 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
 
   /** Gives the file to another document of its name. An upload that has begun would end at the earlier one. */
   move(entry: Entry, binding: Binding): void {
-    const { writers, isCertain = false, awaitsDocument = false, replaced, incarnation } = binding;
+    const { writers, isCertain = false, isUnlisted, awaitsDocument = false, replaced, incarnation } = binding;
     const moves = (entry.file.moves ?? 0) + 1;
     entry.release?.();
-    this.update(entry, { writers, isCertain, awaitsDocument, replaced, incarnation, moves, unfinished: undefined });
+    this.update(entry, {
+      writers,
+      isCertain,
+      isUnlisted,
+      awaitsDocument,
+      replaced,
+      incarnation,
+      moves,
+      unfinished: undefined,
+    });
   }
 
   /** Sends a file again, but only to the document that had it. */
@@ -480,7 +492,7 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
 export function bindingOf(shown: RecordWriters | undefined): Binding | undefined {
   if (!shown?.own) return undefined;
   const { own, incarnation } = shown.creation ?? shown;
-  return { writers: own!, replaced: shown.replaced, incarnation, isCertain: true };
+  return { writers: own!, replaced: shown.replaced, incarnation, isCertain: true, isUnlisted: shown.isUnlisted };
 }
 
 function mergeFiles(own: UnsentFile, stored: UnsentFile): UnsentFile {

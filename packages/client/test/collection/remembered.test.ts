@@ -6,6 +6,7 @@ import { LONG } from "@yarrow/testing/rounds";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 import { settle, startPeer, until } from "@yarrow/core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
+import { addFile } from "../../src/files.ts";
 import { outbox } from "../../src/outbox.ts";
 import { Wire, startClient } from "../clients.ts";
 import { authorize, base64, inStore, intercept, keptValues, loadPumps, post, put } from "./collections.ts";
@@ -117,7 +118,91 @@ describe("ends", () => {
   });
 });
 
+/** Reconnects, and resolves to the outbox's items once each has been sent, dropped or refused. */
+async function leftInOutbox({ client, reconnect }) {
+  const box = outbox(client);
+  reconnect();
+  await until(() => box.state.loaded && box.state.items.every(({ error }) => error?.code === "deleted"));
+  return box.state.items.map(({ kind, id, value }) => (kind === "file" ? id : value));
+}
+
+const addPhoto = ({ client }) => addFile(client, "pumps/1", new File(["photo"], "photo.txt"));
+
+/** A till without a network, which still lists an order that has been erased. */
+async function openOutdatedTill() {
+  const { peer, offline } = await startSite([]);
+  await put(peer, "pumps/1", { ...BILL, ...OPEN });
+  const till = await openTill(peer, offline);
+  await till.disconnect();
+  await peer.erase("pumps/1");
+  return till;
+}
+
 describe("erasures", () => {
+  it("[COL6] a patch and a file are dropped with the record that their list shows", async () => {
+    const till = await openOutdatedTill();
+    await till.pumps.patch("pumps/1", { note: "window" });
+    await till.pumps.patch("pumps/1", { ...PAID, photo: addPhoto(till) });
+    expect(await leftInOutbox(till)).toEqual([]);
+  });
+
+  it("[COL51] a patch stays if an unsent one had taken the record out of the list", async () => {
+    const till = await openOutdatedTill();
+    await till.pumps.patch("pumps/1", PAID);
+    await till.pumps.patch("pumps/1", { note: "window" });
+    expect(await leftInOutbox(till)).toEqual([{ ...PAID, note: "window" }]);
+  });
+
+  it("[COL51] such a patch also stays if the unsent one is then set back", async () => {
+    const till = await openOutdatedTill();
+    for (const patch of [PAID, { note: "window" }, OPEN]) await till.pumps.patch("pumps/1", patch);
+    expect(await leftInOutbox(till)).toEqual([{ note: "window" }]);
+  });
+
+  it("[ATT90] a file stays if an unsent patch had taken its record out of the list", async () => {
+    const till = await openOutdatedTill();
+    await till.pumps.patch("pumps/1", PAID);
+    const photo = addPhoto(till);
+    expect(await leftInOutbox(till)).toEqual([photo]);
+  });
+
+  it.each(["before", "after"])("[ATT90] a file stays that is added %s a patch of a remembered row", async (order) => {
+    const { peer, offline } = await startSite([1]);
+    const till = await openTill(peer, offline);
+    await till.disconnect();
+    await peer.erase("pumps/1");
+    if (order === "after") await till.pumps.patch("pumps/1", ORDER);
+    const photo = addPhoto(till);
+    await till.pumps.patch("pumps/1", { ...ORDER, photo });
+    expect(await leftInOutbox(till)).toEqual([{ ...ORDER, photo }, photo]);
+    expect(peer.documents()).toEqual([]);
+  });
+
+  it("[COL51] a patch of an unlisted record stays if the answer to its creation was lost", async () => {
+    const { peer, offline } = await startSite([]);
+    const till = await openTill(peer, offline);
+    await till.disconnect();
+    await till.pumps.patch("pumps/1", PAID);
+    const [{ incarnation, update, creator }] = await inStore(offline, ({ edits }) => edits.getAll());
+    const writes = [{ name: "pumps/1", incarnation, creator, base: base64([0, 0]), update: base64(update) }];
+    await post(peer, "/documents?prefix=pumps/", { writes });
+    expect(await stored(peer, "pumps/1")).toEqual(PAID);
+    await peer.erase("pumps/1");
+    await till.pumps.patch("pumps/1", ORDER);
+    expect(await leftInOutbox(till)).toEqual([ORDER]);
+  });
+
+  it("[COL51] a patch stays whose row reaches a list only afterwards", async () => {
+    const { peer, offline } = await startSite([1]);
+    const till = await openTill(peer, offline);
+    await till.disconnect();
+    await peer.erase("pumps/1");
+    const patched = till.pumps.patch("pumps/1", ORDER);
+    collection(till.client, "pumps/", { where: PAID });
+    await patched;
+    expect(await leftInOutbox(till)).toEqual([ORDER]);
+  });
+
   it.each(["pumps/1", "bills/1"])("[COL51] only the user's fields stay after the erasure of %s", LONG, async (name) => {
     const { peer, offline } = await startSite([1]);
     const till = await openTill(peer, offline);

@@ -70,6 +70,14 @@ export class Edits {
     return merged.value;
   }
 
+  /** Whether a list shows the record. Its unsent edits may have taken it out of a selection, or into one. */
+  isListed(name: string): boolean {
+    const { rows, queue } = this.#context;
+    if (!queue.has(name)) return rows.isListed(name);
+    const { state } = this.snapshotOf(name);
+    return rows.scopes.open.some((scope) => scope.covers(name) && scope.matches(this.valueOf(name), state));
+  }
+
   /** The edits that belong to the same document as this one. */
   ofDocument({ name, incarnation }: Edit): Edit[] {
     return this.#context.queue.of(name).filter((edit) => targetOf(edit.incarnation) === targetOf(incarnation));

@@ -20,7 +20,7 @@ import { environmentOf } from "../environment.ts";
 import type { Environment } from "../environment.ts";
 import { Feeds } from "../feeds/feeds.ts";
 import { creationBeside } from "../model/creation.ts";
-import { ORPHANED } from "../model/edit.ts";
+import { ORPHANED, isOnRememberedRow } from "../model/edit.ts";
 import type { Edit } from "../model/edit.ts";
 import { heirOf } from "../model/remake.ts";
 import { Rows } from "../rows/rows.ts";
@@ -202,7 +202,8 @@ export class Engine implements CallsContext {
     const own = state && !this.early.has(name) ? identifying([...writersOf(state), ...heirs]) : undefined;
     const deleted = this.queue.of(name).findLast(({ update }) => !update)?.base ?? EMPTY_UPDATE;
     const creation = own && creationBeside(this.rows.get(name), this.queue.of(name));
-    return { own, replaced: identifying(writersOf(deleted)), incarnation, state, creation };
+    const isUnlisted = !this.edits.isListed(name) || this.queue.of(name).some(isOnRememberedRow);
+    return { own, replaced: identifying(writersOf(deleted)), incarnation, state, creation, isUnlisted };
   }
 
   #close(): void {

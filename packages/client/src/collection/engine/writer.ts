@@ -19,6 +19,7 @@ import type { Knowledge, PatchPlan, Sight } from "../model/decisions.ts";
 import { ORPHANED } from "../model/edit.ts";
 import type { Edit } from "../model/edit.ts";
 import { joinPatches, setsBack } from "../model/net-patch.ts";
+import { patchOf } from "../model/remake.ts";
 import type { Row } from "../model/row.ts";
 import { hiddenCopies } from "../model/unseen-values.ts";
 import { EMPTY_UPDATE, appendUpdate, mergeEdits, mergeStates } from "../updates.ts";
@@ -90,12 +91,13 @@ export class Writer {
     const isOnRememberedRow = isOnPeersRecord && (!rows.isFollowed(name) || rows.isLeftOver(name));
     // Behind an ordinary edit, a patch cannot wait for the record.
     const missesAnswer = isOnPeersRecord && plan.waitsFor === "nothing" && needsAnswer(target);
+    const isUnlisted = !!snapshot.state && !edits.isListed(name);
     const doc = this.#docOf(name, snapshot.state);
     const made = changeOf(name, snapshot, doc, [patch], {
       isKnown: feed.scope.isLoaded || snapshot.incarnation > 0,
       writesUnchanged: (isOnRememberedRow && plan.writesUnchanged) || missesAnswer || !!target.isShownElsewhere,
     });
-    const mayMeanNewRecord = isOnRememberedRow || (isOnPeersRecord && isUnseen);
+    const mayMeanNewRecord = isOnRememberedRow || isUnlisted || (isOnPeersRecord && isUnseen);
     const change = { ...made, written: mayMeanNewRecord || last?.written ? JSON.stringify(patch) : undefined };
     const clock = Y.getState(doc.store, doc.clientID);
     const hidden = seen && hiddenCopies(doc, valueOf(change.base), valueOf(seen), environment.newWriter());
@@ -193,7 +195,9 @@ export class Writer {
     const last = this.#lastOwnEdit(name);
     if (!last?.update || !update || earlyPatch || last.earlyPatch) return undefined;
     if (followsMerge || last.followsMerge) return undefined;
-    if (last.client !== client || last.prefix !== scope.prefix || !last.written !== !written) return undefined;
+    if (last.client !== client || last.prefix !== scope.prefix) return undefined;
+    // An open document's update has no patches to note.
+    if (last.written ? !written : written && !last.isPatch) return undefined;
     // A discard lists the values of an edit that a peer may have, which must not include a patch that was never sent.
     if (connection === "offline" && last.attempts && mayBeSaved(last)) return undefined;
     // While requests succeed, an edit that is being sent stays as it is, or a stream of edits would never be confirmed.
@@ -251,6 +255,6 @@ function join(edit: Edit, { update, isForced, written }: Change, isPatch: boolea
     // An open document's update may also have content that it has merged.
     update: isPatch ? appendUpdate(base, edit.update!, update!) : mergeEdits(base, [edit.update!, update!]),
     isForced: edit.isForced ?? isForced,
-    written: written && joinPatches([edit.written!, written]),
+    written: written && joinPatches([edit.written ?? JSON.stringify(patchOf(edit)), written]),
   };
 }

@@ -33,7 +33,7 @@ export interface Edit extends Source {
   readonly prefix?: string | undefined;
   /** The JSON of a patch that was made while its record may have been on the way. It is applied again to that record. */
   readonly earlyPatch?: string | undefined;
-  /** The JSON of the user's patches, if they were made on a row that no list has shown, or follow such an edit. */
+  /** The JSON of the user's patches, if they were made on a record that no list was showing, or follow such an edit. */
   readonly written?: string | undefined;
   /** Set if an early patch is meant for whatever the peer has, as one for a name outside a loaded selection is. */
   readonly isFromSelection?: true | undefined;

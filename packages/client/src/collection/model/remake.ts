@@ -53,8 +53,9 @@ export function reapply(
   // Invariant 2: earlier releases list unseen values in fewer cases.
   const listedEarlier = origin === "peer" && !edits[0]!.isFromSelection;
   const variant = !listedEarlier && edits.some((one) => listsUnseenValues(one, origin)) ? ["listed"] : [];
-  if (origin !== "remembered") return remake(edits, snapshot, patches, origin, variant, receipts);
-  const edit = remake(edits, snapshot, patches, origin, ["true", ...variant], receipts);
+  if (origin === "remembered") variant.unshift("true");
+  const edit = remake(edits, snapshot, patches, origin, variant, receipts);
+  if (origin === "peer" || !snapshot.state) return edit;
   return edit && { ...edit, written: joinPatches(texts) };
 }
 
@@ -85,6 +86,16 @@ export function orphanOf(edits: readonly Edit[]): Edit | undefined {
 /** A client id that the record has if it is created again. Files that were added before then find their record by it. */
 export function heirOf(creator: number): number {
   return ~creator >>> 0;
+}
+
+/** What the user has written in this edit. */
+export function patchOf(edit: Pick<Edit, "base" | "update"> & Partial<Edit>): object {
+  const { base, update, written, earlyPatch, creator } = edit;
+  // Joined patches do not show that an object was removed and set again, which a record that is created again needs.
+  const text = creator === undefined ? (written ?? earlyPatch) : earlyPatch;
+  if (text) return JSON.parse(text) as object;
+  const after = valueOf(mergeStates([base, update!]));
+  return Array.isArray(after) ? after : netPatch(valueOf(base) as JsonObject, after as JsonObject);
 }
 
 function receiptOf({ id }: Edit): string {
@@ -124,19 +135,6 @@ function createFrom(edits: readonly Edit[], identity: Identity): Edit | undefine
   // Invariant 2: earlier releases always write the whole value.
   if (whole && isSameJson(own, whole)) return remake(edits, empty, [whole], "peer", []);
   return remake(edits, empty, [own], "peer", [JSON.stringify(own)]);
-}
-
-/** What the user has written in this edit. */
-function patchOf({
-  base,
-  update,
-  written,
-  earlyPatch,
-}: Pick<Edit, "base" | "update" | "written" | "earlyPatch">): object {
-  const text = written ?? earlyPatch;
-  if (text) return JSON.parse(text) as object;
-  const after = valueOf(mergeStates([base, update!]));
-  return Array.isArray(after) ? after : netPatch(valueOf(base) as JsonObject, after as JsonObject);
 }
 
 /** Whether the values that an early patch replaces become conflicts, unless its base had them. */
