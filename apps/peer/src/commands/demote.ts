@@ -68,16 +68,17 @@ export function defineDemote(command: Command, end: (code: ExitCode) => void): v
 }
 
 async function demote(options: DemoteOptions): Promise<ExitCode> {
-  const fence = (space: string | undefined): Promise<Report> =>
-    withPeer({ ...options, space }, (peer) => changeRole(peer, space, "follower"));
+  const fence = (space: string | undefined, earlier?: StatusReport): Promise<Report> =>
+    withPeer({ ...options, space }, (peer) => changeRole(peer, space, "follower", earlier));
   const wait = new ConfirmationWait(options);
   const host = await statusOfHost(options);
   if (host === undefined) {
     await printReport(await wait.report(options.space, await fence(options.space)), options);
     return wait.conclude();
   }
-  // No space may go on taking writes while another waits for a slow link.
-  const fenced = await runEach(replicasOf(host), fence, AT_ONCE);
+  // No space may go on taking writes while another records its conflicts or waits for a slow link.
+  const before = await fenceAll(options, replicasOf(host));
+  const fenced = await runEach(replicasOf(host), (space) => fence(space, before.get(space)), AT_ONCE);
   const report = async (space: string): Promise<Report> => {
     const outcome = fenced.find((one) => one.space === space)!;
     if ("error" in outcome) throw outcome.error;
@@ -85,6 +86,19 @@ async function demote(options: DemoteOptions): Promise<ExitCode> {
   };
   await printReports(await runEach(replicasOf(host), report, AT_ONCE), options);
   return wait.conclude();
+}
+
+/** Demotes all spaces with one request, and returns their earlier statuses. */
+async function fenceAll(options: DemoteOptions, spaces: readonly string[]): Promise<Map<string, StatusReport>> {
+  const before = new Map<string, StatusReport>();
+  const read = async (space: string): Promise<void> => {
+    before.set(space, await withPeer({ ...options, space }, (peer) => peer.ask("GET /status")));
+  };
+  await runEach(spaces, read, AT_ONCE);
+  // A space that fails here is asked again by itself, and reports its error then.
+  if ([...before.values()].some(({ role }) => role === "writer"))
+    await withPeer(options, (peer) => peer.setRole("follower")).catch(() => undefined);
+  return before;
 }
 
 /** The spaces of one command share its deadline and its progress lines. */

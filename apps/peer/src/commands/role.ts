@@ -51,9 +51,17 @@ export function definePromote(command: Command, end: (code: ExitCode) => void): 
   );
 }
 
-export async function changeRole(peer: ControlClient, space: string | undefined, role: Role): Promise<Report> {
-  const before = await replicaStatus(peer, space);
-  await peer.setRole(role);
+/** `earlier` is the status from before a request to the whole peer, which may have changed the role already. */
+export async function changeRole(
+  peer: ControlClient,
+  space: string | undefined,
+  role: Role,
+  earlier?: StatusReport,
+): Promise<Report> {
+  const current = await replicaStatus(peer, space);
+  const before = earlier ?? current;
+  const hasChanged = before.role !== role && current.role === role;
+  if (!hasChanged) await peer.setRole(role);
   const { peerId, writers } = await replicaStatus(peer, space);
   const verb = before.role === role ? "was already" : "is now";
   const does = role === "writer" ? "accepts writes" : "rejects writes";

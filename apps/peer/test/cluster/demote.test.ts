@@ -1,9 +1,12 @@
 /** What `demote` and `promote` report when a switchover is not safe. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { PeerConflicts } from "@yarrow/core/src/features/conflicts/peer-conflicts.ts";
+import { AWAIT_DEMOTION_SEARCH } from "@yarrow/core/test/delays.ts";
 import { startPeer, temporaryFolder, until } from "@yarrow/core/test/peers.ts";
 import { LONG } from "@yarrow/testing/rounds";
+import { AT_ONCE } from "../../src/commands/each-space.ts";
 import { say } from "../helpers/say.ts";
 
 const isEqual = (peer) => peer.status().links.some(({ equal }) => equal);
@@ -45,6 +48,24 @@ test("[ROL23] after its timeout, every space is a follower and the slow one goes
   await until(() => old.status().demotion.state === "confirmed");
   const again = await say(["demote", "--require-confirmed", "--data", data]);
   expect(again).toMatchObject({ code: 0, stdout: expect.stringContaining(`confirmed by ${peerId}`) });
+});
+
+test("[ROL24] no space takes writes while others record their conflicts", LONG, async () => {
+  const data = temporaryFolder();
+  const names = Array.from({ length: AT_ONCE + 1 }, (_, at) => `s${at}`);
+  const spaces = Object.fromEntries(names.map((name) => [name, {}]));
+  const peer = await startPeer({ data, spaces, query: false, ...AWAIT_DEMOTION_SEARCH });
+  await until(() => peer.status().spaces.every(({ state }) => state === "ready"));
+  const searches = Promise.withResolvers();
+  const finish = vi.spyOn(PeerConflicts.prototype, "finish").mockReturnValue(searches.promise);
+  onTestFinished(() => finish.mockRestore());
+  const demoting = say(["demote", "--json", "--data", data]);
+  await until(() => finish.mock.calls.length >= AT_ONCE);
+  const writes = await Promise.allSettled(names.map((name) => peer.write(`${name}/a`, "tea", { format: "text" })));
+  searches.resolve();
+  const reports = JSON.parse((await demoting).stdout).spaces;
+  expect(writes.map(({ reason }) => reason?.code)).toEqual(names.map(() => "YARROW_FOLLOWER"));
+  expect(reports).toMatchObject(names.map(() => ({ before: "writer", role: "follower" })));
 });
 
 test.each(["dials", "is dialled"])(
