@@ -10,6 +10,8 @@ export interface Row {
   readonly segments: readonly LogSegment[];
   /** Whether its local edits are known to come from connected editors. */
   readonly isLive: boolean;
+  /** Its sender may not have recorded what its edits hide of each other, so even a first update is examined. */
+  readonly isUnexamined?: boolean;
 }
 
 export interface Arrival {
@@ -17,7 +19,7 @@ export interface Arrival {
   readonly segment: LogSegment;
   /** Its position in the replay. */
   readonly index: number;
-  /** The sender of a document's first update had all of it, and has examined it. */
+  /** The sender of a document's first update had all of it, and has usually examined it. */
   readonly isFirst: boolean;
   readonly inserts: boolean;
   /** The ids that it names as deleted. The log may leave out those that were deleted before. */

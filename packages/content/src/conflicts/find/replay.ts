@@ -171,7 +171,7 @@ export class Replay {
     if (deleted.clients.size === 0) return [];
     this.#noteRemovals(deleted, arrival);
     const unnamed = difference(deleted, listed);
-    if (isFirst || unnamed.clients.size === 0) return repaired;
+    if ((isFirst && row.isUnexamined !== true) || unnamed.clients.size === 0) return repaired;
     const isLocal = segment.source === "local";
     if (this.#waiting?.row !== row) this.#waiting = { row };
     const named = (this.#waiting[isLocal ? "local" : "remote"] ??= waitingDeletions(row, isLocal));

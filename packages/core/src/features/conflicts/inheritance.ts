@@ -6,9 +6,8 @@
  * 1. No message says how far a writer has come, and one with a backlog can be hours behind. So every document that has
  *    changed since this peer became a follower is searched, the latest first. A search adds only what the ledgers lack,
  *    and they keep the ids of resolved conflicts.
- * 2. A follower cannot tell a connected editor's edit from any other. In the last `INHERITED_RECENT_MS` of its log, no
- *    conflict is skipped. Earlier rows count as live, as another writer's do, or a promotion would list every race
- *    between two editors that the writer has skipped.
+ * 2. A follower cannot tell a connected editor's edit from any other, so no conflict is skipped, as after a restart.
+ *    Nor is a document's first update: a follower that catches up gets it in one piece, with the edits that met in it.
  * 3. The rows are noted in the store until all work is done, so a restart begins again.
  */
 import { isAlive } from "@yarrow/protocol";
@@ -119,10 +118,11 @@ export class Inheritance implements Handler {
     const through = store.lastSequence();
     if (through <= after) return this.#note({ followsAfter: undefined });
     const recentMs = Math.max(0, Math.floor(store.lastArrivalMs()) - INHERITED_RECENT_MS);
-    if (store.prunedThrough() > after && store.prunedThroughMs() >= recentMs) {
-      const message =
-        "the history of the last replicated edits has expired; their unrecorded conflicts cannot be found";
-      options.log({ level: "warn", message, fields: { through: new Date(store.prunedThroughMs()).toISOString() } });
+    if (store.prunedThrough() > after) {
+      const expiredMs = store.prunedThroughMs();
+      const message = "some history has expired; only later edits are searched for the former writer's conflicts";
+      const fields = { since: new Date(expiredMs).toISOString() };
+      options.log({ level: expiredMs < recentMs ? "info" : "warn", message, fields });
     }
     const earlier = this.#followed.inherited ?? { after, recentMs };
     const inherited = {

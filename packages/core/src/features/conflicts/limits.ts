@@ -28,7 +28,7 @@ export const SEARCH_PAUSE_MAX_MS = 10_000;
 /** The longest pause before a search that keeps failing is tried again. */
 export const SEARCH_RETRY_MAX_MS = 600_000;
 
-/** The end of a promoted follower's log in which its writer may not have recorded even the simplest conflicts. */
+/** The end of a promoted follower's log in which its writer may have left work even without a backlog. */
 export const INHERITED_RECENT_MS = 60_000;
 /** The documents that a promoted follower searches. Those that have changed last are chosen. */
 export const INHERITED_DOCUMENTS_MAX = 50_000;

@@ -16,8 +16,8 @@ export interface StoredRow extends Row {
 export interface Liveness {
   /** Later local edits have come from connected editors. */
   readonly liveAfter: ArrivalSequence;
-  /** The rows that arrived before this time count too, because another writer has examined them. */
-  readonly liveBeforeMs?: number;
+  /** This peer has received the other rows as a follower. */
+  readonly isInherited?: boolean;
 }
 
 /** The former names of a document whose logs are read to describe a conflict. */
@@ -28,7 +28,7 @@ export function readLog(
   store: Store,
   { name, incarnation }: NamedIncarnation,
   through: ArrivalSequence,
-  { liveAfter, liveBeforeMs = 0 }: Liveness = { liveAfter: Number.POSITIVE_INFINITY },
+  { liveAfter, isInherited = false }: Liveness = { liveAfter: Number.POSITIVE_INFINITY },
 ): { readonly snapshot: Uint8Array[]; readonly rows: StoredRow[] } {
   const id = store.readDocument(name)?.id ?? 0;
   const read = (kind: SnapshotRow["kind"]): SnapshotRow | undefined => {
@@ -43,9 +43,9 @@ export function readLog(
   // An editor joins the texts that two sites have typed into one empty paragraph. No user watches that edit.
   let repairedMs = Number.NEGATIVE_INFINITY;
   for (const { sequence, arrivedMs, segments = [] } of readRows(store, { id, incarnation }, start?.sequence ?? 0)) {
-    const isLive = (sequence > liveAfter || arrivedMs < liveBeforeMs) && arrivedMs > repairedMs + ONLINE_MS;
+    const isLive = sequence > liveAfter && arrivedMs > repairedMs + ONLINE_MS;
     if (segments.some(({ source }) => source === "repair")) repairedMs = arrivedMs;
-    rows.push({ name, sequence, arrivedMs, segments, isLive });
+    rows.push({ name, sequence, arrivedMs, segments, isLive, isUnexamined: isInherited && sequence <= liveAfter });
   }
   return { snapshot: start === undefined ? [] : [start.update!], rows };
 }

@@ -1,14 +1,12 @@
 /** The conflicts and authors that are due when a writer is demoted or lost. */
 import { afterEach, describe, expect, it, vi } from "vitest";
-import * as Y from "yjs";
 import { WorkerPool } from "../../../src/engine/worker-pool.ts";
 import { AuthorRecorder } from "../../../src/features/authors/author-recorder.ts";
 import { INHERITED_DOCUMENTS_MAX, INHERITED_RECENT_MS } from "../../../src/features/conflicts/limits.ts";
 import { SqliteStore } from "../../../src/store/sqlite-store.ts";
 import { AWAIT_DEMOTION_SEARCH, schedulerOf, withDelays } from "../../delays.ts";
 import { rootsEqual, settle, startPeer, temporaryFolder, until } from "../../peers.ts";
-import { connectSynced } from "../../stock-client.ts";
-import { MARKDOWN, PLAN, contentOf, cut, offlineUser, patch, removeRoof, textsOf, typing } from "./outage.ts";
+import { MARKDOWN, contentOf, cut, offlineUser, patch } from "./outage.ts";
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -178,18 +176,20 @@ describe("a promoted follower", () => {
     expect(await valuesOf(last)).toEqual(["leaking", "sold"]);
   });
 
-  it("[CNF34] lists no conflict twice, and none that was dismissed or restored", async () => {
+  it.each(["live", "at once"])("[CNF34] repeats no open or closed conflict of edits that came %s", async (way) => {
     const writer = await startPeer(CLUSTER);
     const standby = await follow(writer);
     await settle(writer, standby);
+    if (way === "at once") await cut([standby]);
     for (const name of ["open", "dismissed", "restored", "draft"]) await clash(writer, name);
     await writer.conflicts();
     await writer.rename("draft", "final");
-    await settle(writer, standby);
+    await settle(writer);
     const idOf = async (name) => (await writer.conflicts({ name }))[0].id;
     for (const name of ["dismissed", "final"]) await writer.dismissConflict(name, await idOf(name));
     await writer.restoreConflict("restored", await idOf("restored"));
     await writer.copy("dismissed", "copy");
+    await standby.pauseLinks(false);
     await settle(writer, standby);
     const id = await idOf("open");
     await writer.close();
@@ -201,30 +201,41 @@ describe("a promoted follower", () => {
     expect(events).toEqual([]);
   });
 
-  it("[CNF34] finds what a backlog has left long ago, but no earlier race between connected editors", async () => {
+  it("[CNF1] [CNF34] finds what a backlog has left long ago, however the edits arrived", async () => {
     const writer = await startWriter();
-    const standby = await follow(writer);
-    await settle(writer, standby);
     const clock = controlArrivals();
-    for (const name of ["a", "late"]) await writer.write(name, PLAN, MARKDOWN);
+    await clash(writer, "whole");
+    const standby = await follow(writer);
     await replicated(writer, standby);
-    const [typist, remover] = [await connectSynced(writer.url, "a"), await connectSynced(writer.url, "a")];
-    removeRoof(remover.doc);
-    typing("Soon")(typist.doc);
-    await until(() => Y.equalSnapshots(Y.snapshot(typist.doc), Y.snapshot(remover.doc)));
-    const [ann, bob] = [await offlineUser(writer, "late"), await offlineUser(writer, "late")];
-    await ann.send(removeRoof);
+    await patch(writer, "live", {});
     await replicated(writer, standby);
     clock.ms += 10_000;
-    await bob.send(typing("Offline"));
+    await clash(writer, "live");
     await replicated(writer, standby);
     clock.ms += 2 * INHERITED_RECENT_MS;
     await patch(writer, "other", {});
     await replicated(writer, standby);
     await writer.close();
     await standby.setRole("writer");
-    expect(await textsOf(standby, "late")).toEqual(["Offline"]);
-    expect(await textsOf(standby, "a")).toEqual([]);
+    const found = { whole: await valuesOf(standby, "whole"), live: await valuesOf(standby, "live") };
+    expect(found).toEqual({ whole: ["leaking", "sold"], live: ["leaking", "sold"] });
+  });
+
+  it.each([
+    ["deleted", "a", (writer) => writer.delete("a")],
+    ["renamed", "b", (writer) => writer.rename("a", "b")],
+  ])("[CNF1] [CNF34] searches a document that came in one piece and was then %s", async (_how, name, end) => {
+    const writer = await startWriter();
+    await clash(writer);
+    const hidden = (await writer.record("a")).value.status === "sold" ? "leaking" : "sold";
+    const standby = await follow(writer);
+    await replicated(writer, standby);
+    await end(writer);
+    await replicated(writer, standby);
+    await writer.close();
+    await standby.setRole("writer");
+    await settle(standby);
+    expect(await standby.conflicts()).toMatchObject([{ name, value: hidden }]);
   });
 
   it("[CNF34] searches only the latest documents of a long log, and says so", async () => {
@@ -260,6 +271,17 @@ describe("a promoted follower", () => {
     await until(async () => (await standby.history("a")).entries.length === 0);
     await standby.setRole("writer");
     expect(lines.filter(({ message }) => message.includes("has expired"))).toMatchObject([{ level: "warn" }]);
+  });
+
+  it("[CNF34] also logs that only earlier history has expired", async () => {
+    const lines = [];
+    const writer = await startWriter();
+    const standby = await follow(writer, { log: (line) => lines.push(line) });
+    await clash(writer);
+    await replicated(writer, standby);
+    vi.spyOn(SqliteStore.prototype, "prunedThrough").mockReturnValue(1);
+    await standby.setRole("writer");
+    expect(lines.filter(({ message }) => message.includes("has expired"))).toMatchObject([{ level: "info" }]);
   });
 
   it("[WHO34] records the authors that its writer had not", async () => {
