@@ -1,6 +1,7 @@
 /**
  * One writer with two followers. Offline tablets clash with the office, while the writer is demoted, stopped or lost after
- * any commit. Each value that the new writer had stored at its promotion must be visible, seen by a user, or a conflict.
+ * any commit. Followers stop too, even during their promotion. Each value that the new writer had stored at its promotion
+ * must be visible, seen by a user, or a conflict.
  */
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
@@ -51,7 +52,10 @@ export class StandbyRun {
     if (random.chance(0.7)) schedulerOf(this.#writer.peer).hold("conflicts");
     const lagging = random.chance(0.4) ? random.pick(this.#followers) : undefined;
     if (lagging !== undefined) await this.#sites.cut(lagging);
+    const failing = random.pick(this.#followers.filter((site) => site !== lagging));
+    this.#mayStop(failing);
     for (let clashes = random.between(1, 3); clashes > 0; clashes--) await this.#clash();
+    if (this.#hasStopped(failing)) await this.#restart(failing);
     if (lagging !== undefined) await this.#sites.connect(lagging);
     if (random.chance(0.3)) await this.#restart(random.pick(this.#followers));
     if (random.chance(0.7)) await waitUntil("the followers are equal", () => this.#sites.areEqual());
@@ -70,13 +74,22 @@ export class StandbyRun {
   /** The writer may stop after any commit of `work`. */
   async #untilStopped(work) {
     const site = this.#writer;
-    if (this.#random.chance(0.5)) {
-      site.commitsLeft = this.#random.between(0, 3);
-      site.announces = this.#random.chance(0.5);
-    }
+    this.#mayStop(site);
     await work().catch((error) => assert(site.isStopped, error));
+    this.#hasStopped(site);
+  }
+
+  #mayStop(site) {
+    if (!this.#random.chance(0.5)) return;
+    site.commitsLeft = this.#random.between(0, 3);
+    site.announces = this.#random.chance(0.5);
+  }
+
+  /** Also cancels a stop that has not happened. */
+  #hasStopped(site) {
     site.commitsLeft = Number.POSITIVE_INFINITY;
     if (site.isStopped) this.#steps.push(`${site.label} stops`);
+    return site.isStopped;
   }
 
   async #restart(site, options?) {
@@ -145,8 +158,11 @@ export class StandbyRun {
   async #promote(site) {
     if (this.#random.chance(0.3)) await this.#restart(site);
     if (this.#random.chance(0.5)) schedulerOf(site.peer).hold("conflicts");
-    await site.peer.setRole("writer");
     this.#writer = site;
+    await this.#untilStopped(() => site.peer.setRole("writer"));
+    if (!site.isStopped) return;
+    await this.#restart(site);
+    await site.peer.setRole("writer");
   }
 
   /** The site comes back as a follower with an empty disk. */
