@@ -93,7 +93,7 @@ export const PROBLEMS = {
     title: "The disk is not responding",
     remedy: "Check the volume and the kernel log. The peer needs no restart.",
   },
-  /** Less than 5 % and less than 1 GiB of the disk is free. */
+  /** Less than 5 % and less than 1 GiB of the disk is free, or the peer turns users away for lack of space. */
   "disk-space": {
     message: "the disk is nearly full",
     title: "The disk is nearly full",

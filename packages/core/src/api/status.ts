@@ -263,7 +263,7 @@ export interface LinkStatus {
   readonly takesOurs: boolean;
   /**
    * The number of documents in which the other peer, a follower, has been ahead of this writer for some time. This
-   * means that the writer was rolled back.
+   * means that the writer was rolled back, or is missing the changes of another writer.
    */
   readonly theyHoldMore: number;
   /** The number of documents in which this follower is ahead of the other peer. */

@@ -7,9 +7,11 @@
  */
 import type { Fact, Replica } from "@yarrow/replica";
 import type { LogLine } from "../base/monitoring/log.ts";
+import type { Problems } from "../base/monitoring/problems.ts";
 import { performance } from "../base/time/performance.ts";
 import { onInterval } from "../base/time/shared-timer.ts";
 import type { SessionSockets } from "../sessions/session-sockets.ts";
+import type { DiskSpace } from "../store/disk-space/disk-space.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 
 /** Clients and anonymous health checks see this text. */
@@ -27,6 +29,8 @@ export interface FailoverParts {
   readonly clock: () => number;
   readonly options: { readonly log: (line: LogLine) => void };
   readonly sessions: Pick<SessionSockets, "sendElsewhere">;
+  readonly diskSpace: DiskSpace;
+  readonly problems: Problems;
 }
 
 export class FullDiskFailover {
@@ -84,6 +88,7 @@ export class FullDiskFailover {
     if (isSendingAway === this.#isSendingAway) return;
     const { log } = this.#parts.options;
     this.#isSendingAway = isSendingAway;
+    this.#parts.diskSpace.noteTurningAway(isSendingAway, this.#parts.problems);
     if (!isSendingAway) return log({ level: "info", message: "accepting clients again", fields: {} });
     log({ level: "warn", message: "turning clients away, because the disk is too full to store changes", fields: {} });
     this.#parts.sessions.sendElsewhere(DISK_FULL);

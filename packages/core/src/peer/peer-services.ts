@@ -219,7 +219,7 @@ export class PeerServices {
     this.members = this.#createMemberAdmin();
     this.limits = new LimitWatch({ ...parts, ...this.#forWatches(), log: options.log });
     this.repairs = new RepairWatch({ ...parts, ...this.#forWatches(), log: options.log, fail: owner.fail });
-    if (options.failoverWhenFull) this.failover = new FullDiskFailover({ ...parts, sessions: this.sessions });
+    if (options.failoverWhenFull) this.failover = this.#createFailover();
     this.#losses = new LossWatch(store, this.problems);
     this.fileWatch = new FileWatch({ ...parts, ...this.#forWatches(), log: options.log, fail: owner.fail });
   }
@@ -250,6 +250,11 @@ export class PeerServices {
   }
 
   /** No step runs during a sync, so this acts on the sockets. The endpoints refuse new callers by themselves. */
+  #createFailover(): FullDiskFailover {
+    const { sessions, diskSpace, problems } = this;
+    return new FullDiskFailover({ ...this.#parts, sessions, diskSpace, problems });
+  }
+
   #stallChanged(isStalled: boolean): void {
     this.links.pauseReading(isStalled);
     if (isStalled) this.sessions.sendElsewhere(DISK_STALLED);

@@ -4,6 +4,7 @@ import type { PeerStatus } from "../api/status.ts";
 import { overallState } from "../base/monitoring/demotion-state.ts";
 import type { Problem } from "../base/monitoring/problems.ts";
 import { combineRoots } from "../scopes/combine.ts";
+import { TURNS_USERS_AWAY } from "../store/disk-space/disk-space.ts";
 import type { Directory } from "./directory.ts";
 import { describeUncopied } from "./old-copies.ts";
 import type { Space } from "./space.ts";
@@ -88,7 +89,8 @@ export class HostStatus {
     const [fullest] = all
       .map(({ store }) => store)
       .sort((a, b) => (a.freeBytes ?? Infinity) - (b.freeBytes ?? Infinity));
-    const lackOfSpace = problems.find(({ part }) => part === "disk-space");
+    const ofDisk = problems.filter(({ part }) => part === "disk-space");
+    const lackOfSpace = ofDisk.find(({ detail }) => detail.endsWith(TURNS_USERS_AWAY)) ?? ofDisk[0];
     return {
       ...(root ?? { ...NO_SET, ...own, root: combineRoots(spaces) }),
       state: own.state === "ready" ? (root?.state ?? own.state) : own.state,

@@ -34,6 +34,7 @@ async function startSite(label, options) {
     fill: () => assert.throws(() => appendFileSync(join(disk, "filler"), Buffer.alloc(DISK_MIB * 2 ** 20)), /ENOSPC/),
     free: () => rmSync(join(disk, "filler")),
     count: (text) => lines.filter((line) => line.includes(text)).length,
+    saysAway: () => peer.status().problems.some(({ detail }) => detail.includes("turns users away")),
     get: async (path) =>
       (await fetch(peer.url.replace("ws", "http") + path, { headers: { authorization: "Bearer ann" } })).status,
   };
@@ -74,6 +75,7 @@ async function oneThenAll() {
 
   await exhaust(rome, oslo);
   await untilReady("rome steps aside", 503, 200, 200);
+  assert.deepEqual([rome.saysAway(), oslo.saysAway()], [true, false]);
   await write(oslo, "leaking");
   await shows("leaking");
   assert.deepEqual(await statuses("/documents/note"), [503, 200, 200]);
@@ -93,6 +95,7 @@ async function oneThenAll() {
     return found;
   };
   await until("all serve reads", async () => (await isReadable()).every((status) => status === 200));
+  assert.equal(rome.saysAway(), false);
   // Two probes of the disk let each peer find that a small write fits.
   const failures = oslo.count("failed to commit");
   for (const end = Date.now() + 11_000; Date.now() < end; await sleep(200))
@@ -124,18 +127,21 @@ async function spaces() {
   for (const name of ["a/1", "b/1"]) await office.peer.write(name, "tea", TEXT);
   const isEverywhere = async (name) => (await statuses(`/documents/${name}`)).every((status) => status === 200);
   await until("all have both", async () => (await isEverywhere("a/1")) && isEverywhere("b/1"));
-  for (const site of [shop, host]) await exhaust(site, office, "a/");
+  for (const site of [shop, host]) await exhaust(site, office, "b/");
   await untilReady("only the peer with the option steps aside", 200, 503, 200);
-  assert.deepEqual(await statuses("/documents/a/1"), [200, 503, 200]);
+  assert.deepEqual(await statuses("/documents/b/1"), [200, 503, 200]);
   assert.equal(host.peer.status().state, "ready");
   const healthOfHost = () =>
     office.peer
-      .space("b")
+      .space("a")
       .status()
       .links.map(({ health }) => health?.state);
   await until("its other space invites no users", () => healthOfHost().includes("read-only"));
+  await until("both spaces lack space", () => host.peer.space("a").status().problems.length > 0);
+  assert.deepEqual([host.saysAway(), shop.saysAway()], [true, false]);
   host.free();
   await untilReady("it takes users again", 200, 200, 200);
+  assert.equal(host.saysAway(), false);
 }
 
 await { oneThenAll, spaces }[scenario]();

@@ -21,6 +21,8 @@ export interface DiskSize {
 }
 
 export const DISK_SPACE_POLL_MS = 5_000;
+/** The detail of the problem `disk-space` while `failoverWhenFull` acts. */
+export const TURNS_USERS_AWAY = "this peer turns users away until it has stored the changes that did not fit";
 const FLOOR_SHARE_OF_RESERVE = 1 / 16;
 /** The problem ends only this far above its threshold, because the write-ahead log keeps growing and shrinking. */
 const RECOVERED_FACTOR = 1.1;
@@ -30,6 +32,7 @@ export class DiskSpace {
   /** The latest measurement. Undefined if the file system reports no size. */
   current: DiskSize | undefined;
   #isLow = false;
+  #turnsUsersAway = false;
 
   /** Returns a function that stops polling. */
   start(folder: string, problems: Problems): () => void {
@@ -56,6 +59,12 @@ export class DiskSpace {
     };
   }
 
+  /** The problem lasts meanwhile, however much space is free. */
+  noteTurningAway(turnsUsersAway: boolean, problems: Problems): void {
+    this.#turnsUsersAway = turnsUsersAway;
+    this.#report(problems);
+  }
+
   get #isBelowFloor(): boolean {
     return this.current !== undefined && this.current.freeBytes < floorOf(this.current);
   }
@@ -64,6 +73,7 @@ export class DiskSpace {
     const { freeBytes = 0, totalBytes = 0 } = this.current ?? {};
     const lowBytes = Math.min(DISK_LOW_BYTES, totalBytes * DISK_LOW_SHARE);
     this.#isLow = freeBytes < lowBytes * (this.#isLow ? RECOVERED_FACTOR : 1);
+    if (this.#turnsUsersAway) return problems.report("disk-space", TURNS_USERS_AWAY);
     // The detail names the threshold, because each new detail is logged.
     if (this.#isLow) problems.report("disk-space", `free space has fallen below ${Math.ceil(lowBytes / MIB)} MiB`);
     else problems.end("disk-space");
