@@ -249,12 +249,12 @@ export class PeerServices {
     ];
   }
 
-  /** No step runs during a sync, so this acts on the sockets. The endpoints refuse new callers by themselves. */
   #createFailover(): FullDiskFailover {
     const { sessions, diskSpace, problems } = this;
     return new FullDiskFailover({ ...this.#parts, sessions, diskSpace, problems });
   }
 
+  /** No step runs during a sync, so this acts on the sockets. The endpoints refuse new callers by themselves. */
   #stallChanged(isStalled: boolean): void {
     this.links.pauseReading(isStalled);
     if (isStalled) this.sessions.sendElsewhere(DISK_STALLED);
