@@ -21,6 +21,10 @@ export const LINES = {
 /** Requests of this kind of line are lost if they carry a word, as on a weak signal where only small uploads get through. */
 export const WEAK = "weak";
 
+/** On this kind of line, the answer to a write comes late, so that another tab can overtake it. Only scenes use it. */
+export const LAGGING = "lagging";
+const LAG_MS = 4_000;
+
 /** The connection between one device and one site. */
 export class Line {
   kind = "up";
@@ -60,6 +64,7 @@ export function fetchFrom(tab, url, { signal, ...init }) {
     if (!(await travel("request"))) return;
     const response = await call.ask();
     if (!response) return fail();
+    if (line.kind === LAGGING && call.hasWrites) await pass(LAG_MS);
     if (!(await travel("answer")) || !line.open.delete(fail) || !tab.isRunning) return;
     call.answered();
     resolve(response);
@@ -96,6 +101,10 @@ class Call {
     this.#sessionWords = this.#isSession ? wordsIn(init.body) : [];
     for (const word of this.#sessionWords)
       Object.assign(tab.world.ledger.changeOf(word), { isSent: true, isInSession: true });
+  }
+
+  get hasWrites(): boolean {
+    return this.#writes.length > 0;
   }
 
   get #isSession(): boolean {

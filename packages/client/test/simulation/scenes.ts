@@ -1,4 +1,5 @@
 /** Short plans for faults that random plans rarely meet. A scene's seed decides only its ids and delays. */
+import { LAGGING } from "./network.ts";
 import { NAMES } from "./plan.ts";
 
 const DEFAULTS = {
@@ -322,6 +323,17 @@ export const SCENES = {
     "openDocument",
     "mistype",
     ["delete", { slot: 1 }],
+  ],
+  "a tab's patch is refused after another tab has learned of the erasure": [
+    "patch",
+    ["patch", { status: "paid" }],
+    "offline",
+    "split",
+    ["erase", { site: 1 }],
+    "mistype",
+    ["lines", { lines: [LAGGING, "down"] }],
+    ["lines", { lines: [LAGGING, "up"], pauseMs: 0 }],
+    ["open", { slot: 1, site: 1, pauseMs: 6_000 }],
   ],
 };
 

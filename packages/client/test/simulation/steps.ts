@@ -129,6 +129,7 @@ export const FAULT_STEPS = {
   online: (world, step) => world.setLines(world.devices[step.device], ["up", "up"]),
   move: (world, step) => world.setLines(world.devices[step.device], ["down", "down"].with(step.site, "up")),
   line: (world, step) => world.setLines(world.devices[step.device], [step.line, oneOf([step.line, "up", "down"])]),
+  lines: (world, step) => world.setLines(world.devices[step.device], step.lines),
 
   /** The device sleeps in the middle of whatever it is doing, and the office goes on. */
   async sleep(world, step) {

@@ -13,7 +13,7 @@ import { targetOf } from "../../wire/collection-protocol.ts";
 import { isSameJson } from "../json.ts";
 import { withoutUndone } from "../model/changes.ts";
 import type { Change } from "../model/changes.ts";
-import { snapshotOf } from "../model/edit.ts";
+import { ORPHANED, snapshotOf } from "../model/edit.ts";
 import type { Edit, Refusal, Snapshot } from "../model/edit.ts";
 import { orphanOf, recreate } from "../model/remake.ts";
 import type { Row } from "../model/row.ts";
@@ -136,6 +136,8 @@ export class Edits {
     // The id comes first, because the edits that two tabs make in one millisecond have the same order.
     const edit = queue.get(id) ?? queue.of(name).find((other) => other.order === order);
     if (!edit || isSameJson(refusal, edit.refused)) return;
+    // Another tab has learned of the erasure first. An orphan is never sent, so no later answer would correct its error.
+    if (edit.incarnation === ORPHANED && edit.refused) return;
     edit.refused = refusal;
     this.#context.touch(name);
     void this.#context.offline?.edits.amend([edit], (stored) => (stored.refused = refusal));
