@@ -15,7 +15,7 @@ export interface Asker {
   readonly isShared?: true;
 }
 
-const LATE = `devices have been waiting ${LATE_TURN_MS / 1_000} s or longer for their turns, for over ${LATE_LASTING_MS / 1_000} s`;
+const LATE = `devices have been waiting ${LATE_TURN_MS / 1_000} s or longer for their changes, for over ${LATE_LASTING_MS / 1_000} s`;
 
 export class WaitingDevices {
   readonly #counters: Counters;
@@ -49,10 +49,20 @@ export class WaitingDevices {
     return () => void counters.devicesWaiting!--;
   }
 
+  /** Work for devices can be late although each of its turns comes soon. Call the result between its steps. */
+  timeWork(): () => void {
+    const beganMs = this.#nowMs();
+    return () => this.#noteLateness(this.#nowMs() - beganMs);
+  }
+
   #noteDelay(delayMs: number): void {
     const counters = this.#counters;
     counters.deviceTurns = (counters.deviceTurns ?? 0) + 1;
     counters.deviceDelayMsTotal = (counters.deviceDelayMsTotal ?? 0) + delayMs;
+    this.#noteLateness(delayMs);
+  }
+
+  #noteLateness(delayMs: number): void {
     if (delayMs < LATE_TURN_MS) return;
     const lastMs = this.#nowMs();
     const firstMs = lastMs - this.#late.lastMs < ON_TIME_MS ? this.#late.firstMs : lastMs;

@@ -3,6 +3,7 @@ import { encodeNameFilter } from "@yarrow/client/wire";
 import { congruential } from "@yarrow/testing/random";
 import { seeds } from "@yarrow/testing/rounds";
 import { afterEach, expect, it, vi } from "vitest";
+import { performance } from "../../../src/base/time/performance.ts";
 import { Turns } from "../../../src/documents/feed/turns.ts";
 import { Selection } from "../../../src/features/collections/pull/selection.ts";
 import { list, namesOf, numbered, recordsOf } from "../records/requests.ts";
@@ -70,6 +71,17 @@ it("[DEV1] a pass stops when its devices have left, and the next device gets a n
   await until(() => queue.size === 0);
   open();
   expect((await pull(body).answer).names).toEqual(["a/0005"]);
+});
+
+it("[DEV7] a pass that keeps devices waiting is a problem, although it gets its turns at once", async () => {
+  const { peer, pull, since, open } = await startBehind(40);
+  const { now } = performance;
+  let spentMs = 0;
+  vi.spyOn(performance, "now").mockImplementation(() => now() + spentMs);
+  vi.spyOn(Selection.prototype, "examine").mockImplementation(() => void (spentMs += 1_000));
+  open();
+  await pull({ since, where: { n: { $lt: 0 } }, held }, { waitMs: 0 }).answer;
+  expect(peer.status().problems.map(({ part }) => part)).toContain("devices");
 });
 
 it.each(seeds(10))("[DEV1] selections miss no change, wherever their turns and polls end: seed %i", async (seed) => {

@@ -81,11 +81,13 @@ export class SelectionGroup {
   /** Examines as many changes as one poll covers, or up to the end of the log. */
   async examineNext(): Promise<void> {
     const { reader, turns } = this;
+    const noteTime = this.#parts.devices.timeWork();
     const { names, end } = await changedNames(this.#parts.feed, reader, () => turns.pause().then(() => true));
     for (const [name, { first, last }] of names) {
       reader.after = first - 1;
       await turns.pause();
       this.#examine(name, first, last, await valueOf(this.#parts, name));
+      noteTime();
     }
     reader.after = end;
   }
