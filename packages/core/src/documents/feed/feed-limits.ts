@@ -20,7 +20,7 @@ export const BUSY_SHARE = 1 / 3;
  * The time that polls get for each millisecond in which the main thread is idle, and for each that passes. The request
  * that follows an answer costs about as much again. Higher: changes arrive sooner under load, and take more processor time.
  */
-export const POLL_IDLE_SHARE = 1 / 2;
+export const POLL_IDLE_SHARE = 0.6;
 export const POLL_FLOOR_SHARE = 0.05;
 /** The time that polls can save up. It lets one change reach about a thousand devices without a pause. */
 export const POLL_BURST_MS = 250;
