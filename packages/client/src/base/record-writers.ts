@@ -14,8 +14,8 @@ export interface RecordWriters {
   readonly incarnation: number;
   /** The record with its unsaved edits, as a Yjs update. */
   readonly state?: Uint8Array | undefined;
-  /** No list shows the record, or none did when the user made one of its unsaved edits. */
-  readonly isUnlisted?: boolean;
+  /** No list was showing the record when the user made one of its unsaved edits. */
+  readonly hasUnlistedPatch?: boolean;
   /** Set if the record includes an unsaved creation. That may yet become a record of its own. */
   readonly creation?: Pick<RecordWriters, "own" | "incarnation"> | undefined;
 }

@@ -41,7 +41,7 @@ export class NamedFiles {
         if (!this.#earlier.has(entry)) this.#earlier.set(entry, file);
         this.#queue.move(entry, binding);
       }
-      this.#queue.update(entry, { isNamed: true });
+      this.#queue.update(entry, { isNamed: true, ...(binding?.hasUnlistedPatch && { hasUnlistedPatch: true }) });
     }
   }
 

@@ -32,8 +32,8 @@ export interface UnsentFile {
   readonly writers: readonly number[];
   /** The application had that document when it added the file. Otherwise the ids may be from an outdated offline copy. */
   readonly isCertain?: boolean;
-  /** No list was showing its record, so the user may have meant a new one of that name. */
-  readonly isUnlisted?: boolean | undefined;
+  /** Its record was patched while no list showed it. An erasure keeps such a patch, and this file with it. */
+  readonly hasUnlistedPatch?: boolean | undefined;
   /** The name had no document when the file was added, so the file belongs to none that was deleted or renamed. */
   readonly awaitsDocument?: boolean;
   /** The writers of an earlier document of the name, which the device had deleted without a peer's confirmation. */

@@ -122,7 +122,7 @@ export class Uploader {
       // Peers of release 0.4.0 have only the message.
       const isErased = reply.erased === true || reply.error.endsWith(" has been erased");
       // A file that may have been meant for a later document of the name is reported instead of discarded.
-      if (isErased && isKnown && (isCertain || isFresh) && !file.isUnlisted) return { state: "erased" };
+      if (isErased && isKnown && (isCertain || isFresh) && !file.hasUnlistedPatch) return { state: "erased" };
       throw clientError("deleted", reply.error);
     }
   }

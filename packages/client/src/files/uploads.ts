@@ -60,7 +60,7 @@ type TabMessage = readonly [id: string, news: "stored" | "sent" | "discarded" | 
 /** What tells a file's document from others of its name. */
 export type Binding = Pick<
   UnsentFile,
-  "writers" | "isCertain" | "isUnlisted" | "awaitsDocument" | "replaced" | "incarnation"
+  "writers" | "isCertain" | "hasUnlistedPatch" | "awaitsDocument" | "replaced" | "incarnation"
 >;
 
 /**
@@ -143,13 +143,13 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
 
   /** Gives the file to another document of its name. An upload that has begun would end at the earlier one. */
   move(entry: Entry, binding: Binding): void {
-    const { writers, isCertain = false, isUnlisted, awaitsDocument = false, replaced, incarnation } = binding;
+    const { writers, isCertain = false, hasUnlistedPatch, awaitsDocument = false, replaced, incarnation } = binding;
     const moves = (entry.file.moves ?? 0) + 1;
     entry.release?.();
     this.update(entry, {
       writers,
       isCertain,
-      isUnlisted,
+      hasUnlistedPatch,
       awaitsDocument,
       replaced,
       incarnation,
@@ -492,7 +492,13 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
 export function bindingOf(shown: RecordWriters | undefined): Binding | undefined {
   if (!shown?.own) return undefined;
   const { own, incarnation } = shown.creation ?? shown;
-  return { writers: own!, replaced: shown.replaced, incarnation, isCertain: true, isUnlisted: shown.isUnlisted };
+  return {
+    writers: own!,
+    replaced: shown.replaced,
+    incarnation,
+    isCertain: true,
+    hasUnlistedPatch: shown.hasUnlistedPatch,
+  };
 }
 
 function mergeFiles(own: UnsentFile, stored: UnsentFile): UnsentFile {

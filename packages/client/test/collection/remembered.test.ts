@@ -163,7 +163,15 @@ describe("erasures", () => {
     const till = await openOutdatedTill();
     await till.pumps.patch("pumps/1", PAID);
     const photo = addPhoto(till);
-    expect(await leftInOutbox(till)).toEqual([photo]);
+    await till.pumps.patch("pumps/1", { photo });
+    expect(await leftInOutbox(till)).toEqual([{ ...PAID, photo }, photo]);
+  });
+
+  it("[COL6] such a file is dropped with the record if no patch stays", async () => {
+    const till = await openOutdatedTill();
+    await till.pumps.patch("pumps/1", PAID);
+    addPhoto(till);
+    expect(await leftInOutbox(till)).toEqual([]);
   });
 
   it.each(["before", "after"])("[ATT90] a file stays that is added %s a patch of a remembered row", async (order) => {

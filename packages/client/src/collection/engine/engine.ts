@@ -202,8 +202,8 @@ export class Engine implements CallsContext {
     const own = state && !this.early.has(name) ? identifying([...writersOf(state), ...heirs]) : undefined;
     const deleted = this.queue.of(name).findLast(({ update }) => !update)?.base ?? EMPTY_UPDATE;
     const creation = own && creationBeside(this.rows.get(name), this.queue.of(name));
-    const isUnlisted = !this.edits.isListed(name) || this.queue.of(name).some(isOnRememberedRow);
-    return { own, replaced: identifying(writersOf(deleted)), incarnation, state, creation, isUnlisted };
+    const hasUnlistedPatch = this.queue.of(name).some(isOnRememberedRow);
+    return { own, replaced: identifying(writersOf(deleted)), incarnation, state, creation, hasUnlistedPatch };
   }
 
   #close(): void {
