@@ -6,7 +6,7 @@ import { INHERITED_DOCUMENTS_MAX, INHERITED_RECENT_MS } from "../../../src/featu
 import { SqliteStore } from "../../../src/store/sqlite-store.ts";
 import { AWAIT_DEMOTION_SEARCH, schedulerOf, withDelays } from "../../delays.ts";
 import { rootsEqual, settle, startPeer, temporaryFolder, until } from "../../peers.ts";
-import { MARKDOWN, contentOf, cut, offlineUser, patch } from "./outage.ts";
+import { MARKDOWN, PLAN, contentOf, cut, offlineUser, patch, removeRoof, textsOf, typing } from "./outage.ts";
 
 afterEach(() => vi.restoreAllMocks());
 
@@ -199,6 +199,28 @@ describe("a promoted follower", () => {
     await settle(standby);
     expect(await standby.conflicts()).toMatchObject([{ name: "open", id }]);
     expect(events).toEqual([]);
+  });
+
+  it("[CNF34] finds offline typing in a removed block that a backlog has left long ago", async () => {
+    const writer = await startWriter();
+    const standby = await follow(writer);
+    await settle(writer, standby);
+    const clock = controlArrivals();
+    await writer.write("late", PLAN, MARKDOWN);
+    await replicated(writer, standby);
+    const ann = await offlineUser(writer, "late");
+    const bob = await offlineUser(writer, "late");
+    await ann.send(removeRoof);
+    await replicated(writer, standby);
+    clock.ms += 10_000;
+    await bob.send(typing("Offline"));
+    await replicated(writer, standby);
+    clock.ms += 2 * INHERITED_RECENT_MS;
+    await patch(writer, "other", {});
+    await replicated(writer, standby);
+    await writer.close();
+    await standby.setRole("writer");
+    expect(await textsOf(standby, "late")).toEqual(["Offline"]);
   });
 
   it("[CNF1] [CNF34] finds what a backlog has left long ago, however the edits arrived", async () => {
