@@ -5,7 +5,7 @@
 import { EARLY_PATCH_MS } from "../../wire/collection-limits.ts";
 import { areEarly } from "../model/edit.ts";
 import type { Edit } from "../model/edit.ts";
-import { areApplied, reapply } from "../model/remake.ts";
+import { areApplied, remakeOnRecord } from "../model/remake.ts";
 import type { RowOrigin } from "../model/remake.ts";
 import { isSameCluster, isSameDocument } from "../model/row.ts";
 import { nameOf } from "../store/stored-rows.ts";
@@ -83,7 +83,7 @@ export class EarlyPatches {
     if (!this.#mayReapply(edits[0]!, origin)) return this.#keepAsMade(name);
     let added: Edit | undefined;
     try {
-      added = reapply(edits, this.#edits.savedSnapshotOf(name), origin, !!this.#context.offline);
+      added = remakeOnRecord(edits, this.#edits.savedSnapshotOf(name), origin, !!this.#context.offline);
     } catch {
       // The patches do not fit the record, and their caller can no longer be told. They are concurrent with it.
       return this.#keepAsMade(name);

@@ -15,7 +15,7 @@ import { withoutUndone } from "../model/changes.ts";
 import type { Change } from "../model/changes.ts";
 import { ORPHANED, snapshotOf } from "../model/edit.ts";
 import type { Edit, Refusal, Snapshot } from "../model/edit.ts";
-import { orphanOf, recreate } from "../model/remake.ts";
+import { remakeAsNewRecord, remakeAsOrphan } from "../model/remake.ts";
 import type { Row } from "../model/row.ts";
 import { EMPTY_UPDATE, covers } from "../updates.ts";
 import { valueOf } from "../values.ts";
@@ -163,16 +163,16 @@ export class Edits {
     return this.#remake(edits, change.update === EMPTY_UPDATE ? undefined : { ...first, ...change, id, draft: id });
   }
 
-  /** See `recreate` in `remake.ts`. */
+  /** See `remakeAsNewRecord` in `remake.ts`. */
   recreate(edits: readonly Edit[]): void {
     if (!edits.length) return;
     this.tellDropped(edits.slice(0, edits.findLastIndex(({ update }) => !update) + 1));
-    void this.#remake(edits, recreate(edits, this.savedSnapshotOf(edits[0]!.name)));
+    void this.#remake(edits, remakeAsNewRecord(edits, this.savedSnapshotOf(edits[0]!.name)));
   }
 
-  /** See `orphanOf` in `remake.ts`. */
+  /** See `remakeAsOrphan` in `remake.ts`. */
   orphan(edits: readonly Edit[]): void {
-    if (edits.length) void this.replace(edits, orphanOf(edits));
+    if (edits.length) void this.replace(edits, remakeAsOrphan(edits));
   }
 
   /** Takes what the offline store has. */

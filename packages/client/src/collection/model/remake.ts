@@ -1,5 +1,12 @@
 /**
- * Makes edits again, for a record that has arrived or ended.
+ * Remakes unsaved edits when the record on which they were made is replaced.
+ *
+ * The rule: an edit is a Yjs update, which fits only its own base. To move it to another base, we take the JSON patches
+ * that the user wrote, and apply those again. There are three such bases:
+ *
+ * - The record has arrived after the user patched it (an early patch): `remakeOnRecord`.
+ * - The new record's incarnation has ended, so it must be created in the next one: `remakeAsNewRecord`.
+ * - The record was erased, and the user's fields stay in the outbox: `remakeAsOrphan`.
  *
  * Invariants
  *
@@ -39,7 +46,7 @@ const RECEIPT_LENGTH = 10;
  * Applies early patches to their record. Returns undefined if they change nothing. `areStored`: the client has an offline
  * store. Errors: invalid.
  */
-export function reapply(
+export function remakeOnRecord(
   all: readonly Edit[],
   snapshot: Snapshot,
   origin: RowOrigin,
@@ -54,7 +61,7 @@ export function reapply(
   const listedEarlier = origin === "peer" && !edits[0]!.isFromSelection;
   const variant = !listedEarlier && edits.some((one) => listsUnseenValues(one, origin)) ? ["listed"] : [];
   if (origin === "remembered") variant.unshift("true");
-  const edit = remake(edits, snapshot, patches, origin, variant, receipts);
+  const edit = applyPatches(edits, snapshot, patches, origin, variant, receipts);
   if (origin === "peer" || !snapshot.state) return edit;
   return edit && { ...edit, written: joinPatches(texts) };
 }
@@ -68,8 +75,8 @@ export function areApplied(edits: readonly Edit[], state: Uint8Array | undefined
  * Creates a record again, because the incarnation for which `edits` created it has ended or cannot begin. The user has
  * not seen the `present` document of the name, so the new edit is concurrent with all of that.
  */
-export function recreate(edits: readonly Edit[], present: Identity): Edit | undefined {
-  const edit = createFrom(edits, { incarnation: targetOf(present.incarnation) - 1, cluster: present.cluster });
+export function remakeAsNewRecord(edits: readonly Edit[], present: Identity): Edit | undefined {
+  const edit = remakeOnEmptyBase(edits, { incarnation: targetOf(present.incarnation) - 1, cluster: present.cluster });
   const creator = afterLastDeletion(edits)[0]?.creator;
   if (!edit || creator === undefined) return edit;
   const heir = load(undefined);
@@ -78,8 +85,8 @@ export function recreate(edits: readonly Edit[], present: Identity): Edit | unde
 }
 
 /** Keeps the user's own fields of a record that was erased. Returns undefined if the user has deleted it too. */
-export function orphanOf(edits: readonly Edit[]): Edit | undefined {
-  const edit = createFrom(edits, { incarnation: ORPHANED, cluster: edits[0]!.cluster });
+export function remakeAsOrphan(edits: readonly Edit[]): Edit | undefined {
+  const edit = remakeOnEmptyBase(edits, { incarnation: ORPHANED, cluster: edits[0]!.cluster });
   return edit && { ...edit, creator: undefined, refused: ERASED };
 }
 
@@ -116,7 +123,7 @@ function afterLastDeletion(edits: readonly Edit[]): readonly Edit[] {
 }
 
 /** What another tab has written while this one deleted the record. It can sort before the deletion. */
-function unseenByDeletion(edits: readonly Edit[]): object[] {
+function patchesUnseenByDeletion(edits: readonly Edit[]): object[] {
   const at = edits.findLastIndex(({ update }) => !update);
   const deletion = edits[at];
   if (!deletion) return [];
@@ -125,16 +132,17 @@ function unseenByDeletion(edits: readonly Edit[]): object[] {
     .filter((patch) => Object.keys(patch).length > 0);
 }
 
-function createFrom(edits: readonly Edit[], identity: Identity): Edit | undefined {
+/** Makes an edit that creates a record from the user's own fields. Returns undefined if there are none. */
+function remakeOnEmptyBase(edits: readonly Edit[], identity: Identity): Edit | undefined {
   const { state } = snapshotOf(undefined, edits, undefined);
-  const patches = [...unseenByDeletion(edits), ...afterLastDeletion(edits).map(patchOf)];
+  const patches = [...patchesUnseenByDeletion(edits), ...afterLastDeletion(edits).map(patchOf)];
   if (!patches.length) return undefined;
   const empty = { ...identity, creator: undefined, state: undefined };
   const whole = state && valueOf(state);
   const own = patches.reduce<unknown>((value, patch) => patched(value, patch), {}) as object;
   // Invariant 2: earlier releases always write the whole value.
-  if (whole && isSameJson(own, whole)) return remake(edits, empty, [whole], "peer", []);
-  return remake(edits, empty, [own], "peer", [JSON.stringify(own)]);
+  if (whole && isSameJson(own, whole)) return applyPatches(edits, empty, [whole], "peer", []);
+  return applyPatches(edits, empty, [own], "peer", [JSON.stringify(own)]);
 }
 
 /** Whether the values that an early patch replaces become conflicts, unless its base had them. */
@@ -142,8 +150,8 @@ function listsUnseenValues({ isOnShownRecord, isFromSelection }: Edit, origin: R
   return isOnShownRecord ?? (origin === "peer" && !isFromSelection);
 }
 
-/** `variant` is further input for the hash. */
-function remake(
+/** Makes the one edit that replaces `edits`. `variant` is further input for the hash of its ids. */
+function applyPatches(
   edits: readonly Edit[],
   snapshot: Snapshot,
   patches: readonly object[],

@@ -1,9 +1,11 @@
 /**
- * Tells the application of a deletion, an erasure or a rename, until its row has no content.
+ * Settles a deletion, an erasure or a rename with the application's database.
+ *
+ * The rule: `store` is sent the deletion until a peer has seen the row without content. That peer records the row's
+ * absence for the cluster, and the deletion is then settled.
  *
  * Invariants
- * 1. Once a peer has seen the row without content, it records that for the cluster, and the deletion is not repeated. A
- *    row that has content afterwards has returned.
+ * 1. A settled deletion is never sent again. A row that has content afterwards was inserted or restored since.
  * 2. `ended-rows.ts` judges every row that is read, before `store` gets its revision.
  * 3. The row of a renamed document goes only after the new name is stored, with everything that the old row had.
  */
@@ -54,7 +56,7 @@ export async function recordAbsence(parts: RowParts, { name, incarnation }: Name
  * Waits until the linked peers know that a deleted name's row is gone. The application may then insert the name again,
  * and a peer that had only heard of the deletion would remove the new row.
  */
-export async function spreadAbsence(parts: RowParts, name: string, signal: AbortSignal): Promise<void> {
+export async function waitUntilAbsenceIsShared(parts: RowParts, name: string, signal: AbortSignal): Promise<void> {
   const incarnation = parts.incarnationOf(name);
   if (incarnation === 0 || isAlive(incarnation) || owesDeletion(parts, { name, incarnation })) return;
   const record = { name: absentRecord({ name, incarnation }), incarnation: 2 };
@@ -70,8 +72,11 @@ export async function spreadAbsence(parts: RowParts, name: string, signal: Abort
   }
 }
 
-/** Errors: YARROW_ROW_NOT_STORED if the row remains, and those of the hooks. */
-export async function removeRow(
+/**
+ * Sends the deletion until the row is gone, and records its absence. Errors: YARROW_ROW_NOT_STORED if the row remains,
+ * and those of the hooks.
+ */
+export async function settleDeletion(
   parts: RowParts,
   document: NamedIncarnation,
   first: Row,
@@ -85,19 +90,15 @@ export async function removeRow(
     const fate = await fateOf(cluesOf(parts, document, row));
     if (fate.action === "gone") break;
     if (fate.action === "unknown" || tries === STORE_TRIES_MAX) throw notStored(name, REMAINS);
-    for (const to of renamedTo(parts, document, row))
+    for (const to of newNamesToStoreFirst(parts, document, row))
       await deletion.storeRenamed(to, row.kind === "empty" ? undefined : row);
     const isLate = isLateStore(parts, document, row);
     // Another peer may have finished meanwhile, and the row may have returned since.
     if (!isLate && isAbsenceRecorded(store, lastDeletion(document))) return "changed";
-    if (hasMovedOn(parts, document, deletion)) return "changed";
-    const erasure = { name, incarnation: lastErasure(document.incarnation) };
-    const isErasure = isLate
-      ? memory.lastStore(name)!.incarnation < erasure.incarnation
-      : erasure.incarnation > 0 && !isAbsenceRecorded(store, erasure);
+    if (hasIncarnationChanged(parts, document, deletion)) return "changed";
     const mayHaveMissedInsert = isLate && row.revision === undefined;
-    const type = isErasure ? "document.erase" : "document.delete";
-    row = await removeOnce(parts, { name, row, type, reason: fate.reason }, deletion);
+    const type = hasErasedContent(parts, document, isLate) ? "document.erase" : "document.delete";
+    row = await sendDeletion(parts, { name, row, type, reason: fate.reason }, deletion);
     if (mayHaveMissedInsert) row = await readLateInsert(parts, document, deletion);
   }
   // A store that has finished meanwhile may be a late one, and that of a new document is still needed.
@@ -111,8 +112,19 @@ export function unlessRefused(error: unknown): undefined {
   return undefined;
 }
 
-/** Resolves to the row if it still has content. */
-async function removeOnce(
+/** Whether the row is from before the name's latest erasure. `isLate`: this peer filled it after the deletion. */
+function hasErasedContent(
+  { store, memory }: RowParts,
+  { name, incarnation }: NamedIncarnation,
+  isLate: boolean,
+): boolean {
+  const erasure = { name, incarnation: lastErasure(incarnation) };
+  if (isLate) return memory.lastStore(name)!.incarnation < erasure.incarnation;
+  return erasure.incarnation > 0 && !isAbsenceRecorded(store, erasure);
+}
+
+/** Calls `store` once, and resolves to the row if it still has content. */
+async function sendDeletion(
   { calls, log }: RowParts,
   { name, row, type, reason }: Removal,
   deletion: Deletion,
@@ -144,13 +156,17 @@ async function readLateInsert(
 }
 
 /** A deleting call must finish even if a tab has already begun a new document, which cannot have been stored yet. */
-function hasMovedOn({ incarnationOf }: RowParts, document: NamedIncarnation, { isInCall }: Occasion): boolean {
+function hasIncarnationChanged(
+  { incarnationOf }: RowParts,
+  document: NamedIncarnation,
+  { isInCall }: Occasion,
+): boolean {
   const present = incarnationOf(document.name);
   return isInCall?.() === true ? present > lastDeletion(document).incarnation + 1 : present !== document.incarnation;
 }
 
 /** The living names to which the row's documents have moved. Several may have ended since the row was last seen. */
-function renamedTo({ store }: RowParts, { name, incarnation }: NamedIncarnation, row: Row): string[] {
+function newNamesToStoreFirst({ store }: RowParts, { name, incarnation }: NamedIncarnation, row: Row): string[] {
   // A mirror has a row although the rename saw none.
   const isSettled = row.revision === undefined ? isAbsenceRecorded : isRowGone;
   const last = lastDeletion({ name, incarnation }).incarnation - 1;

@@ -20,7 +20,7 @@ import { withWaiting } from "../loading/loaded-update.ts";
 import type { FilledRow, Row } from "../loading/row.ts";
 import { UNMERGED_LABEL } from "../loading/template-check.ts";
 import { isLateStore } from "./ended-rows.ts";
-import { recordAbsence, removeRow, spreadAbsence, unlessRefused } from "./row-deletions.ts";
+import { recordAbsence, settleDeletion, waitUntilAbsenceIsShared, unlessRefused } from "./row-deletions.ts";
 import { judgeRow } from "./row-judge.ts";
 import type { Attempt, Occasion, RowParts } from "./row-parts.ts";
 import { applyRow, keepRow, noContent } from "./row-rewrites.ts";
@@ -76,7 +76,7 @@ export class RowKeeper implements Storing {
     const after = memory.lastStore(name);
     // The row may have been empty after an erasure elsewhere. The group repeats that only if it knows of this store.
     if (after !== before && after !== undefined && after.beganOn !== "content") onBehind(name);
-    await spreadAbsence(this.#parts, name, signal);
+    await waitUntilAbsenceIsShared(this.#parts, name, signal);
   }
 
   /** Applies what the row brings, and leaves storing to the consumer group, so that the user waits for less. */
@@ -281,7 +281,7 @@ export class RowKeeper implements Storing {
     return "done";
   }
 
-  /** Settles the latest deletion of a name, whose row has just been read. Errors: those of `removeRow`. */
+  /** Settles the latest deletion of a name, whose row has just been read. Errors: those of `settleDeletion`. */
   remove(document: NamedIncarnation, row: Row, occasion: Store): Promise<Attempt> {
     const waiting = [...(occasion.waiting ?? []), document.name];
     const storeRenamed = async (to: string, old: FilledRow | undefined): Promise<void> => {
@@ -295,7 +295,7 @@ export class RowKeeper implements Storing {
         );
       });
     };
-    return removeRow(this.#parts, document, row, { ...occasion, rows: this.#rows(document.name), storeRenamed });
+    return settleDeletion(this.#parts, document, row, { ...occasion, rows: this.#rows(document.name), storeRenamed });
   }
 
   /** Gives a renamed document what its old row has. That row cannot win, because it is from before a deletion. */
