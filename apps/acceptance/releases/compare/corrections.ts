@@ -1,6 +1,6 @@
 /** The previous release, and each result of it that has been corrected on purpose. A release empties the list. */
 import type { Correction } from "./claims.ts";
 
-export const PREVIOUS = { version: "0.12.0", commit: "e28c58aa33e5b96a7e36efa3144e52bd3c12781d" };
+export const PREVIOUS = { version: "0.13.0", commit: "c5ca9200578f3cf9506cb42d3890b61aba523a59" };
 
 export const CORRECTIONS: readonly Correction[] = [];

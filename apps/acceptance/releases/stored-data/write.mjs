@@ -14,6 +14,7 @@ import manifest from "@yarrow/core/package.json" with { type: "json" };
 import * as Y from "yjs";
 import { until } from "../compare/corpus/observe.mjs";
 import { authorize, editAs, lineTo, settle, site, sitesWithConflicts } from "../compare/corpus/sites.mjs";
+import { writeArchive } from "./archive.mjs";
 import { saveIndexedDb } from "./indexed-db.mjs";
 import { writeDeletions, writeWiki } from "./wiki.mjs";
 
@@ -28,6 +29,8 @@ const IS_SINCE_0_10 = "forget" in outboxes;
 const IS_SINCE_0_11 = manifest.version.localeCompare("0.11.0", "en", { numeric: true }) >= 0;
 /** Deletions have marks of the row that their call saw since 0.12.0. */
 const IS_SINCE_0_12 = manifest.version.localeCompare("0.12.0", "en", { numeric: true }) >= 0;
+/** Snapshots of the archive drop deleted content since 0.13.0. */
+const IS_SINCE_0_13 = manifest.version.localeCompare("0.13.0", "en", { numeric: true }) >= 0;
 /** It wins against every device. */
 const HIGHEST_CLIENT = 2 ** 32 - 1;
 const refuseNegative = ({ after }) => (after?.data?.count < 0 ? "negative" : undefined);
@@ -72,6 +75,7 @@ await office.close();
 copyFileSync("office/yarrow.db", "out/office.db");
 if (IS_SINCE_0_11) await writeWiki();
 if (IS_SINCE_0_12) await writeDeletions();
+if (IS_SINCE_0_13) await writeArchive();
 process.exit(0);
 
 async function fillOffice() {

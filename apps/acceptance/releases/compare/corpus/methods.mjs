@@ -205,6 +205,7 @@ async function queries(peer) {
   await see(() => peer.search("tea", { ...patient, prefix: "items/", limit: 1, offset: 1 }));
   await see(() => peer.search("tea", { limit: 101 }));
   await see(() => peer.search("green te", { ...patient, typeahead: true }));
+  await see(() => peer.search("greens coffee", { ...patient, loose: true }));
 }
 
 async function versions(peer) {
