@@ -1,6 +1,7 @@
 /** The server of docs/guides/own-database.md, exactly as it is printed, beside a Hocuspocus server on the same table. */
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { Server } from "@hocuspocus/server";
@@ -230,4 +231,36 @@ test.each([
     ${end}
     await create("draft", "word2");`;
   await expectRows(code, [...EMPTY_ANSWER, ...more], { final: ["word1"], copy: ["word1"], draft: ["word2"] });
+});
+
+test.each([0, 1, 2, 3, 4])("[APP19] the reference's rename can be repeated after a kill at step %i", async (step) => {
+  const page = readFileSync(join(import.meta.dirname, "../../../../docs/reference/loading.md"), "utf8");
+  const [recipe] = /^async function renamePage.*?^}$/ms.exec(page);
+  const interrupted = recipe
+    .split("\n")
+    .slice(1, 1 + step)
+    .join("\n");
+  const backend = `
+    ${recipe}
+    const [from, to] = ["draft", "final"];
+    if (process.argv[2] === "first") {
+      await peer.write(from, "word2", { format: "markdown", append: true });
+      ${interrupted}
+      process.kill(process.pid, "SIGKILL");
+    }
+    await renamePage(db, from, to);
+    await peer.close();
+    await db.end();`;
+  await db.query("DELETE FROM pages");
+  const paragraph = { type: "paragraph", content: [{ type: "text", text: "word1" }] };
+  await createPage("draft", { content: { type: "doc", content: [paragraph] } });
+  await createPage("final");
+  const env = { DATABASE_URL: databaseUrl, LISTEN: "127.0.0.1:0" };
+  const options = { cwd: installGuide(backend, "", EMPTY_ANSWER), env };
+  const run = (turn) => promisify(execFile)(process.execPath, ["server.mjs", turn], options);
+
+  await expect(run("first")).rejects.toMatchObject({ signal: "SIGKILL" });
+  await run("second");
+  expect(await rowOf("draft")).toBeUndefined();
+  expect(wordsIn(JSON.stringify((await rowOf("final")).content))).toEqual(["word1", "word2"]);
 });
