@@ -6,8 +6,8 @@ export interface ClientOptions {
   /** Peer URLs in order of preference: `ws:`, `wss:`, `http:`, `https:`, or in a page a path such as `/sync`. */
   readonly peers: readonly string[];
   /**
-   * An access token, or a function that fetches one. The function is called again when a peer rejects its token. All
-   * documents share one token, unless the function reads `scope.name`.
+   * An access token, or a function that fetches one. The function is called again when its token is about to expire, or
+   * a peer rejects it. All documents share one token, unless the function reads `scope.name`.
    */
   readonly token?: string | ((scope: TokenScope) => string | Promise<string>) | undefined;
   /** The user's id. If set, documents are stored on the device under this id and shared between the user's tabs. */

@@ -100,7 +100,7 @@ export class Requests extends LastingRequester {
       const error = failure as RequestError;
       // The peer may come back with another release.
       if (!error.reply) this.#oldPeer = undefined;
-      if (error.status === 405) error.message = `${UNSUPPORTED}: ${error.message}`;
+      if (error.status === 405) error.message = whyUnsupported(this.url, error);
       throw error;
     }
   }
@@ -109,6 +109,12 @@ export class Requests extends LastingRequester {
 /** The request must be repeated, because the user may no longer have the right to its answer. */
 export function outdatedAnswer(): RequestError {
   return clientError("unavailable", "the peer's response is from before a prefix was forgotten");
+}
+
+/** A peer with a hint has the HTTP API turned off. Without one, it is too old to know the route. */
+function whyUnsupported(url: string, { reply, message }: RequestError): string {
+  if (typeof reply?.hint !== "string") return `${UNSUPPORTED}: ${message}`;
+  return `${reply.error}. Collections need that API at ${url}. ${reply.hint}`;
 }
 
 function postOf(query: object, content: object, waitMs: number): Call {

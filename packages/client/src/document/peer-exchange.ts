@@ -17,6 +17,7 @@ import {
   MESSAGE_REFUSAL,
   MESSAGE_SYNC,
   MESSAGE_SYNCED_BEFORE,
+  MESSAGE_TOKEN,
   REASON_ERASED,
   REASON_SAVED,
   SETTLES_INVISIBLE,
@@ -157,6 +158,11 @@ export class PeerExchange {
     });
     provider.messageHandlers[MESSAGE_CONFLICTS] = (_, decoder) => this.#receiveConflicts(decoder);
     provider.messageHandlers[MESSAGE_REFUSAL] = (_, decoder) => this.#receiveRefusal(decoding.readVarString(decoder));
+    provider.messageHandlers[MESSAGE_TOKEN] = (_, decoder) => {
+      // A peer that waits for a token sends nothing else, and must not count as silent.
+      this.#document.driver.handle({ type: "heard" });
+      void this.#document.driver.renewToken(decoding.readVarUint(decoder));
+    };
   }
 
   /** The provider also sends what the offline copy or a discard has merged into the Y.Doc. */
@@ -177,6 +183,7 @@ export class PeerExchange {
     this.#document.provider.ws?.send(Uint8Array.of(MESSAGE_REFUSAL));
     this.#document.provider.ws?.send(Uint8Array.of(MESSAGE_REFUSAL, SETTLES_INVISIBLE));
     if (this.isKnownToPeers) this.#document.provider.ws?.send(Uint8Array.of(MESSAGE_SYNCED_BEFORE));
+    this.#document.driver.offerTokens();
     const readOnly = decoding.readVarUint(decoder) === AUTH_DENIED;
     const { state, provider, acknowledgements } = this.#document;
     // The peer is about to ask for the merged state.

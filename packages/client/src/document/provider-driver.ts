@@ -21,9 +21,11 @@ import {
   CLOSE_TOKEN_EXPIRED,
   MESSAGE_QUERY_AWARENESS,
   MESSAGE_SYNC,
+  MESSAGE_TOKEN,
   SYNC_STEP_1,
 } from "../wire/codes.ts";
 import { RENAME_MS } from "../wire/limits.ts";
+import { concat } from "../wire/multiplexer.ts";
 import { Failover } from "./failover.ts";
 import type { FailoverEffect, FailoverEvent, Location } from "./failover.ts";
 
@@ -112,6 +114,20 @@ export class ProviderDriver {
     this.handle({ type: "tick", isWaiting });
   }
 
+  /** Tells the peer that it may ask for new tokens. A cookie can be renewed only by a new connection. */
+  offerTokens(): void {
+    if (this.#lastToken && this.#token.canRenew) this.#sendToken("");
+  }
+
+  /** Answers the peer's request for a new token. The peer decides what follows if it gets none. */
+  async renewToken(round: number): Promise<void> {
+    const attempt = this.#attempt;
+    const token = await this.#token.replace(this.#lastToken!, round);
+    if (!token || attempt !== this.#attempt) return;
+    this.#lastToken = token;
+    this.#sendToken(token);
+  }
+
   /** Calls a route of the HTTP API for this document, at the peer that it has connected to last. */
   async request<Body>(route: string, call: Call): Promise<Body> {
     const { serverUrl, roomname } = this.#owner.provider;
@@ -183,6 +199,10 @@ export class ProviderDriver {
   #await<Result>(pending: Promise<Result>, toEvent: (result: Result) => FailoverEvent): void {
     const attempt = this.#attempt;
     void pending.then((result) => attempt === this.#attempt && this.handle(toEvent(result)));
+  }
+
+  #sendToken(token: string): void {
+    this.#owner.provider.ws?.send(concat([Uint8Array.of(MESSAGE_TOKEN), new TextEncoder().encode(token)]));
   }
 
   #open(peer: number, hasOwnSpace: boolean): Channel {

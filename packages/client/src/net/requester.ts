@@ -7,10 +7,13 @@
  * 1. Only JSON with `error` is a peer's refusal. Any other failure, such as a proxy's page, is an outage. The exceptions
  *    are a 413, which a proxy would give again, and the application's own check of the login: a 401, or a 403 that is no page.
  * 2. Only the time spent waiting for the peer counts, so a long transfer or a busy page causes no timeout.
+ * 3. An expired token is a refusal only once the token function has had some seconds to give a new one. A login library
+ *    may count the lifetime from later than the peer does.
  */
 import type { ClientError } from "../base/api.ts";
 import { abortWith } from "../base/signals.ts";
 import { clientError, corsHint } from "../base/store.ts";
+import { EXPIRED_REPEATS } from "../wire/limits.ts";
 import type { Peers } from "./peers.ts";
 import { checkReady, watchSilence } from "./silence.ts";
 import { Tokens } from "./token.ts";
@@ -72,6 +75,8 @@ export class Requester {
   readonly #closed: (AbortSignal | undefined)[];
   /** The silence of a check is not noted. It may be due to one prefix, and would keep the others from the peer. */
   #isCheck = false;
+  /** Invariant 3. The token function has had its time, and no request has succeeded since. */
+  #staysExpired = false;
 
   /** A peer may be silent for `silenceMs`, and for as much more whenever all peers have timed out. */
   constructor(peers: Peers, token: Token, silenceMs: number, ...closed: (AbortSignal | undefined)[]) {
@@ -99,7 +104,25 @@ export class Requester {
   }
 
   /** Resolves when a successful answer begins. `path` has no leading slash. Errors: a {@link RequestError}. */
-  async send(path: string, { query, waitMs = 0, isLarge, ...init }: Call = {}): Promise<Answer> {
+  async send(path: string, call: Call = {}): Promise<Answer> {
+    for (let repeats = 0; ; repeats++) {
+      try {
+        const answer = await this.#sendOnce(path, call, repeats > 0);
+        this.#staysExpired = false;
+        return answer;
+      } catch (error) {
+        if (!(error as RequestError).reply?.expired || !this.#token.canRenew || this.#isCheck) throw error;
+        this.#staysExpired ||= repeats === EXPIRED_REPEATS;
+        if (this.#staysExpired) throw error;
+        await this.#token.pause();
+        // The token function must not be called for a request that nothing waits for.
+        if ([...this.#closed, call.signal].some((canceller) => canceller?.aborted))
+          throw clientError("unavailable", `${this.url}/${path}: cancelled`, error);
+      }
+    }
+  }
+
+  async #sendOnce(path: string, { query, waitMs = 0, isLarge, ...init }: Call, isRepeat: boolean): Promise<Answer> {
     const url = `${this.url}/${path}`;
     const base = `http${this.url.slice(2)}`;
     const { peer } = this;
@@ -126,14 +149,15 @@ export class Requester {
         stopWatching();
       }
     };
-    const response = await this.withToken(DENIED, (token) => {
+    const fetchWith = (token: string | undefined): Promise<Response> => {
       const params = new URLSearchParams(query as never);
       const headers = new Headers(init.headers);
       // Proxies log URLs, so the token goes there only if a header cannot hold its characters.
       if (token && /[^ -~]/.test(token.trim())) params.set("token", token);
       else if (token) headers.set("authorization", `Bearer ${token.trim()}`);
       return inTime(() => fetchAsUser(`${base}/${path}?${String(params)}`, { ...init, headers, signal }), waitMs);
-    });
+    };
+    const response = await this.withToken(DENIED, fetchWith, () => isRepeat);
     const { status, headers, body } = response;
     this.#peers.isBuffered = body === undefined;
     if (status >= 400) {

@@ -7,10 +7,17 @@
  * 2. It is forgotten when a peer or the application's server refuses, and when the client closes.
  * 3. An empty result of the token function does not replace a token that is in use and has not been refused. For
  *    collections, a token is in use while a list is open for which it was issued.
+ * 4. Each round of a peer's requests to replace a token causes one call, however many documents share the token.
  */
 import type { ClientOptions, TokenScope } from "../base/api.ts";
 import { clientError } from "../base/store.ts";
-import { REDIAL_MS, REMEMBERED_TOKENS_MAX, TOKEN_FALLBACK_MS, TOKEN_TIMEOUT_MS } from "../wire/limits.ts";
+import {
+  EXPIRED_PAUSE_MS,
+  REDIAL_MS,
+  REMEMBERED_TOKENS_MAX,
+  TOKEN_FALLBACK_MS,
+  TOKEN_TIMEOUT_MS,
+} from "../wire/limits.ts";
 
 type Pending = Promise<string | undefined>;
 
@@ -18,10 +25,24 @@ type Pending = Promise<string | undefined>;
 interface SharedToken {
   readsName?: boolean;
   value?: Pending | undefined;
+  renewal?: Renewal;
+  /** The pause of all requests that have found the token expired. */
+  pause?: Promise<unknown> | undefined;
+}
+
+/** The latest call of the token function that a peer has asked for. */
+interface Renewal {
+  readonly replaces: string;
+  round: number;
+  /** Undefined if the function has failed. */
+  readonly result: Pending;
+  isPending: boolean;
 }
 
 /** The token function and the memory, for one scope. */
 interface Issuer {
+  /** False for a token that is a string. */
+  readonly canRenew: boolean;
   /** `choose` gets the function's result, and returns the token to use. */
   call(choose: (given: string | undefined) => string | undefined): Pending;
   remembered(): string | undefined;
@@ -94,7 +115,8 @@ export class Tokens {
       }
     };
     const remembered = (): string | undefined => memory.get(keyOf());
-    return { call, remembered, forget: (token) => void (remembered() === token && memory.delete(keyOf())) };
+    const forget: Issuer["forget"] = (token) => void (remembered() === token && memory.delete(keyOf()));
+    return { canRenew: typeof this.#source === "function", call, remembered, forget };
   }
 }
 
@@ -116,10 +138,17 @@ export class Token {
   #isStandIn = false;
   #uses = 0;
   #hasDiscarded = false;
+  /** The renewal that has last answered this document's peer, and the round of that request. */
+  #renewal: Renewal | undefined;
+  #round = 0;
 
   constructor(issuer: Issuer, shared: SharedToken = { readsName: true }) {
     this.#issuer = issuer;
     this.#shared = shared;
+  }
+
+  get canRenew(): boolean {
+    return this.#issuer.canRenew;
   }
 
   /** Errors: token. */
@@ -168,6 +197,38 @@ export class Token {
     return { value, rejected };
   }
 
+  /**
+   * Answers a peer that asks for a token in place of `sent`. Resolves to undefined if the token function fails or gives none,
+   * and `sent` then stays in use.
+   */
+  async replace(sent: string, round: number): Pending {
+    const shared = this.#shared;
+    const { readsName } = shared;
+    const { refreshes } = this;
+    // Another document or a request may have fetched a new token already.
+    let value = readsName ? this.#value : shared.value;
+    const known = await value?.catch(() => undefined);
+    if (!known || known === sent) value = this.#renewalOf(sent, round).result;
+    const token = await value;
+    // An asynchronous function may have read another document's name only now.
+    if (shared.readsName !== readsName) return this.replace(sent, round);
+    if (token && token !== sent && refreshes === this.refreshes) {
+      this.#value = value;
+      this.#latest = token;
+      this.#isStandIn = false;
+    }
+    return token;
+  }
+
+  /** Waits before an expired token is fetched again. All that share the token wake together, and so share the call. */
+  pause(): Promise<unknown> {
+    const shared = this.#shared;
+    shared.pause ??= new Promise((resolve) => setTimeout(resolve, EXPIRED_PAUSE_MS)).then(
+      () => (shared.pause = undefined),
+    );
+    return shared.pause;
+  }
+
   /** Records that a peer has accepted the token, so that a later rejection leads to a new one. */
   accepted(): void {
     this.#uses++;
@@ -202,6 +263,38 @@ export class Token {
   renew(): void {
     this.discard();
     this.#shared.value = undefined;
+  }
+
+  /** Invariant 4. A call that is still pending also serves later rounds, because it may be waiting for the user. */
+  #renewalOf(sent: string, round: number): Renewal {
+    const shared = this.#shared;
+    let renewal = shared.readsName ? this.#renewal : shared.renewal;
+    // A round that this document has had before belongs to a later expiry of the same token.
+    const isRepeated = renewal === this.#renewal && round <= this.#round;
+    if (renewal?.replaces !== sent || (!renewal.isPending && (isRepeated || round > renewal.round))) {
+      renewal = this.#startRenewal(sent, round);
+      shared.renewal = renewal;
+    }
+    renewal.round = Math.max(renewal.round, round);
+    this.#renewal = renewal;
+    this.#round = round;
+    return renewal;
+  }
+
+  #startRenewal(replaces: string, round: number): Renewal {
+    const shared = this.#shared;
+    const before = shared.value;
+    const result: Pending = this.#issuer
+      .call((given) => given)
+      // The present grant still holds. If the failure outlasts it, the next connection reports it.
+      .catch(() => undefined)
+      .then((token) => {
+        renewal.isPending = false;
+        if (token && token !== replaces && shared.value === before) shared.value = result;
+        return token;
+      });
+    const renewal: Renewal = { replaces, round, result, isPending: true };
+    return renewal;
   }
 
   #unshare(value: Pending | undefined): void {

@@ -26,6 +26,11 @@ export const MESSAGE_OWN_CLIENTS = 119;
 export const MESSAGE_REFUSAL = 118;
 /** Follows `MESSAGE_REFUSAL`, to say that invisible deletions need no acknowledgement. Earlier peers ignore that. */
 export const SETTLES_INVISIBLE = 1;
+/**
+ * Yarrow's own. Alone, it says that the client can fetch new tokens. The peer's has one more byte, the round, which counts
+ * its requests for one expiry from 0. The client answers with a token in UTF-8. Peers before 0.14.0 ignore it.
+ */
+export const MESSAGE_TOKEN = 117;
 
 // WebSocket close codes and HTTP statuses
 

@@ -86,6 +86,9 @@ export const RENAME_TRIES = 3;
 export const TOKEN_TIMEOUT_MS = 10_000;
 /** How long it may take before the last token of the same scope is used. */
 export const TOKEN_FALLBACK_MS = 3_000;
+/** How often a request is repeated while its token has expired, and the pause before each repeat. */
+export const EXPIRED_REPEATS = 5;
+export const EXPIRED_PAUSE_MS = 1_000;
 /** The prefixes, and the documents, whose last token a client remembers. */
 export const REMEMBERED_TOKENS_MAX = 1_000;
 

@@ -175,6 +175,13 @@ describe("reading", () => {
     expect(pumps.state.error).toMatchObject({ code: "invalid", message: expect.stringContaining("release 0.4.0") });
     await loadPumps([{ url }, await startPeer({ authorize })]);
   });
+
+  it("[COL4] says first that a peer has no authentication, and how to turn it on", async () => {
+    const { pumps } = openPumps([await startPeer()]);
+    await until(() => pumps.state.connection === "refused");
+    expect(pumps.state.error.message).toMatch(/^[^.{]* the peer has no authentication\. .*--auth/);
+    expect(pumps.state.error.message).not.toContain("release");
+  });
 });
 
 describe("writing", () => {

@@ -33,7 +33,10 @@ export interface AuthorizeGrant {
   /** The user's name, at most 256 bytes. `history` and `changes` show it as the author. */
   readonly user: string;
   readonly access: Access;
-  /** When the grant expires, as a Date or in ms since 1970. `authorize` is then called again. Default: never. */
+  /**
+   * When the grant expires, as a Date or in ms since 1970. `authorize` is then called again, and for Yarrow's client also
+   * shortly before, to learn whether that needs a new token. Default: never.
+   */
   readonly until?: number | Date | undefined;
   /** False hides deleted text: the user cannot read earlier states, versions or past updates. Default true. */
   readonly history?: boolean | undefined;

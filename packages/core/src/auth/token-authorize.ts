@@ -9,6 +9,7 @@ import { restrictionsOf } from "./authorize.ts";
 import { QUOTE_LENGTH_MAX } from "./claim-policy.ts";
 import { issuedAtMs, timeProblem, userIn } from "./claims.ts";
 import { anyNameUnder } from "./document-rights.ts";
+import { forecastOf } from "./forecasts.ts";
 import { IssuerSet } from "./issuer-set.ts";
 import type { IssuerSetOptions } from "./issuer-set.ts";
 import type { IssuerOptions } from "./issuers.ts";
@@ -62,6 +63,8 @@ export function authorizeByToken(options: TokenOptions): Authorize {
     if (/\p{Surrogate}/u.test(user) || Buffer.byteLength(user) > PRINCIPAL_BYTES_MAX)
       return { refusal: `the token's user must be valid Unicode of at most ${PRINCIPAL_BYTES_MAX} bytes` };
     const until = await endOf(verified, graceMs, clock());
+    const forecast = forecastOf(request);
+    if (forecast !== undefined) forecast.willExtend = (await endOf(verified, graceMs, forecast.until)) > forecast.until;
     const access = issuer.policy.accessTo(name ?? (prefix === undefined ? undefined : anyNameUnder(prefix)), claims);
     if (access === undefined) return refuseName(verified, describeScope(name, prefix), until > clock());
     const managesAll = (under: string): boolean =>

@@ -37,6 +37,7 @@ import { AUTHORIZE_UNAVAILABLE, readGrant, restrictionsOf } from "./authorize.ts
 import { checkBackendTokens } from "./backend-token.ts";
 import { reporterOf } from "./held-reports.ts";
 import { classifyRefusal } from "./error-pages.ts";
+import { forecastOf } from "./forecasts.ts";
 import { mayUseCookies } from "./origins.ts";
 import { subjectOf } from "./revocation-list.ts";
 import type { GrantFilter, Subject } from "./revocation-list.ts";
@@ -122,7 +123,9 @@ class Application implements AuthService {
     const data = { name, prefix, token, cookie };
     const key = hash("sha256", JSON.stringify(data), "base64");
     const cached = this.#grants.peek(key);
-    if (cached !== undefined && cached.grant.until > Date.now()) return this.#remember(key, cached);
+    // Only the application knows what follows the cached grant. Its answer is cached for the renewal.
+    const neededAt = Math.max(Date.now(), forecastOf(request)?.until ?? 0);
+    if (cached !== undefined && cached.grant.until > neededAt) return this.#remember(key, cached);
     const shared = this.#pending.get(key);
     if (shared !== undefined) return shared;
     const report = reporterOf(request);

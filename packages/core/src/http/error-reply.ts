@@ -25,6 +25,9 @@ export class HttpError extends Error {
 /** The body of its response has the code `YARROW_ACCESS_DENIED`; see `auth/refused-users.ts`. */
 export class RefusedUserError extends HttpError {}
 
+/** The body of its response has `expired: true`. With a code, callers would no longer get `YARROW_ACCESS_DENIED`. */
+export class ExpiredError extends HttpError {}
+
 /** The HTTP status of each error code. Temporary conditions are 503, and codes that are not listed are 500. */
 const STATUSES: Partial<Record<YarrowErrorCode, number>> = {
   YARROW_CONFIG_INVALID: 400,
@@ -160,6 +163,7 @@ export interface ErrorBody {
   readonly code?: string;
   readonly hint?: string;
   readonly erased?: true;
+  readonly expired?: true;
   readonly reason?: string;
 }
 
@@ -183,6 +187,7 @@ export function errorBody(error: unknown, isUser: boolean): ErrorBody {
     ...(hint === undefined ? {} : { hint }),
     ...coded,
     ...(error instanceof RefusedUserError && { code: "YARROW_ACCESS_DENIED" }),
+    ...(error instanceof ExpiredError && { expired: true }),
     ...(error instanceof ErasedError && { erased: true }),
     ...(error instanceof WriteRefusedError && { reason: error.reason }),
   };

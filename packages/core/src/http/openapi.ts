@@ -39,6 +39,7 @@ const SCHEMAS = {
       code: STRING,
       hint: STRING,
       reason: { ...STRING, description: "Why a validation rule has refused the write." },
+      expired: { const: true, description: "The access token has expired, so a new one may be accepted." },
       erased: { const: true, description: "A file was refused because its document has been erased." },
       unknown: { const: true, description: "This peer has never heard of the requested file." },
     },

@@ -5,7 +5,7 @@ import type { Grant, Refused } from "../auth/authorize.ts";
 import { refusesUser } from "../auth/refused-users.ts";
 import { subjectOf } from "../auth/revocation-list.ts";
 import type { GrantHolder, Grants } from "../sessions/grants.ts";
-import { HttpError, RefusedUserError } from "./error-reply.ts";
+import { ExpiredError, HttpError, RefusedUserError } from "./error-reply.ts";
 import { refuseHistory } from "./guard.ts";
 import type { Demand, GrantWatch } from "./guard.ts";
 import { includes } from "./rights.ts";
@@ -96,5 +96,6 @@ export function errorFor(refused: Refused, source: AskingRequest): HttpError {
   if (because === "failed") return new HttpError(503, reason, { "retry-after": "1" });
   if (forbidden === true) return new HttpError(403, reason, INSUFFICIENT_SCOPE);
   const headers = readToken(source) === undefined ? { "www-authenticate": "Bearer" } : INVALID_TOKEN;
-  return refusesUser(refused) ? new RefusedUserError(401, reason, headers) : new HttpError(401, reason, headers);
+  if (refusesUser(refused)) return new RefusedUserError(401, reason, headers);
+  return because === "expired" ? new ExpiredError(401, reason, headers) : new HttpError(401, reason, headers);
 }

@@ -13,7 +13,15 @@ import { isRevoking, markRevoking } from "../auth/revoker.ts";
 import { readBody, readIgnoredFields } from "./body.ts";
 import type { Sender } from "./body.ts";
 import { conditionalRead, expectationOf } from "./conditions.ts";
-import { HttpError, RefusedUserError, errorBody, isInternal, jsonReply, errorReply } from "./error-reply.ts";
+import {
+  ExpiredError,
+  HttpError,
+  RefusedUserError,
+  errorBody,
+  isInternal,
+  jsonReply,
+  errorReply,
+} from "./error-reply.ts";
 import type { ErrorBody } from "./error-reply.ts";
 import { RequestAccess } from "./guard.ts";
 import type { Guard, HttpRequest } from "./guard.ts";
@@ -135,7 +143,7 @@ async function confirmReply({ request, access }: Exchange, route: Route): Promis
 
 /** The refusal of a write that has started. A client must not repeat it with a new token, as it does other requests. */
 function duringWrite(error: HttpError): HttpError {
-  const Refusal = error instanceof RefusedUserError ? RefusedUserError : HttpError;
+  const Refusal = [RefusedUserError, ExpiredError].find((kind) => error instanceof kind) ?? HttpError;
   return new Refusal(
     error.status,
     error.message,

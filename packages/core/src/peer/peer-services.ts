@@ -389,6 +389,7 @@ export class PeerServices {
       conflicts: this.#conflictWatch,
       staleEdits: () => this.features.staleEdits,
       mayWrite: async (...question) => this.authentication?.grants.mayWrite(...question) ?? "write",
+      token: (...sent) => this.authentication?.grants.receiveToken(...sent),
       spoke: (session) => this.bridge.opened(session),
       closed: (session, id, hasSpoken) => {
         this.authentication?.grants.release(id);

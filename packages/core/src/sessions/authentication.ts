@@ -4,7 +4,7 @@ import type { Authorize, UserLimitOptions } from "../api/auth.ts";
 import type { LogLine } from "../base/monitoring/log.ts";
 import { Authorizer } from "../auth/authorize.ts";
 import { Grants } from "./grants.ts";
-import type { SessionSockets } from "./session-sockets.ts";
+import type { GrantedSessions } from "./session-grant.ts";
 import { FailedAttempts } from "../auth/failed-attempts.ts";
 import { UserLimits } from "../auth/user-limits.ts";
 
@@ -26,7 +26,7 @@ interface AuthenticationOptions {
 }
 
 interface AuthenticationParts {
-  readonly sessions: Pick<SessionSockets, "allow" | "close" | "suspend" | "resume">;
+  readonly sessions: GrantedSessions;
   readonly counters: Counters;
   /** Whether a document with this name has ever existed. */
   readonly isKnown: (name: string) => boolean;
@@ -41,10 +41,6 @@ export function createAuthentication(
   const keepsDeleted = (config?.keepDeleted ?? 0) > 0;
   const authorizer = new Authorizer({ authorize, log, allowOrigins, counters, keepsDeleted });
   const users = new UserLimits(userLimits, { isKnown, counters, storesEveryDeletion: load !== undefined });
-  return {
-    authorizer,
-    grants: new Grants(authorizer, sessions, users),
-    attempts: new FailedAttempts(counters, log),
-    users,
-  };
+  const attempts = new FailedAttempts(counters, log);
+  return { authorizer, grants: new Grants(authorizer, sessions, users, attempts), attempts, users };
 }

@@ -1,5 +1,5 @@
 /** The peer's limits for shared connections, over a WebSocket or over HTTP. */
-import { CHANNELS_MAX, WINDOW_BYTES } from "@yarrow/client/wire";
+import { CHANNELS_MAX, FRAGMENT_BYTES, WINDOW_BYTES } from "@yarrow/client/wire";
 
 /** Documents on one connection. A client with more documents opens another. */
 export const CONNECTION_DOCUMENTS_MAX: number = CHANNELS_MAX;
@@ -27,6 +27,21 @@ export const WITHDRAWN_TICKS = 8;
 export const WITHDRAWN_TICK_MS = 500;
 /** Size of one HTTP request's body: a full flow-control window, and the frames that do not wait for it. */
 export const HTTP_BODY_BYTES_MAX: number = 2 * WINDOW_BYTES;
+
+/**
+ * The client is asked for a new token when this share of its grant is left, but no earlier than the maximum. Login
+ * libraries return their cached token until shortly before its end. Below the minimum, it is asked only at the end.
+ */
+export const RENEWAL_LEAD_SHARE: number = 1 / 3;
+export const RENEWAL_LEAD_MS_MAX = 10_000;
+export const RENEWAL_LEAD_MS_MIN = 150;
+/** How often the client is asked after the end of its grant, and how long each answer may take. */
+export const RENEWAL_LATE_ROUNDS = 2;
+export const RENEWAL_ROUND_MS = 1_500;
+/** What a session may send meanwhile. Beyond this, it is closed, and its client sends the edits again. */
+export const RENEWAL_INPUT_BYTES_MAX: number = WINDOW_BYTES;
+/** A longer token is ignored. It would not fit into the request that opens a channel either. */
+export const RENEWAL_TOKEN_BYTES_MAX: number = FRAGMENT_BYTES;
 
 /** How long a stale tab may stay silent after the peer's request for its edits has reached it. */
 export const HAND_OVER_QUIET_MS = 5_000;

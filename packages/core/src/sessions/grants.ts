@@ -21,9 +21,10 @@ import type { GrantFilter } from "../auth/revocation-list.ts";
 import { isRevoking } from "../auth/revoker.ts";
 import type { AskingRequest } from "../api/auth.ts";
 import type { SessionInfo } from "../api/sessions.ts";
-import { CLOSE_DENIED, CLOSE_EXPIRED } from "./rejections.ts";
-import type { SessionSockets } from "./session-sockets.ts";
-import type { UserLimits } from "../auth/user-limits.ts";
+import type { FailedAttempts } from "../auth/failed-attempts.ts";
+import { SessionGrant } from "./session-grant.ts";
+import type { GrantedSessions, SessionGrantParts } from "./session-grant.ts";
+import { wakeAt } from "./wake-at.ts";
 
 /** Concurrent `authorize` calls during a recheck. Limited so that new connections are still served. */
 const LANES = 32;
@@ -31,8 +32,6 @@ const LANES = 32;
 const ASKED_AGAIN_MAX = 5;
 /** After a revocation, grants that could not be evaluated within this time end without an answer. */
 const REVOKE_MS = 10_000;
-/** A later expiry is awaited in steps of this length, because Node builds a list of timers for each distinct delay. */
-const EXPIRY_STEP_MS = 300_000;
 
 /** A session or a request, which follows the changes of its grant. */
 export interface GrantHolder {
@@ -41,8 +40,6 @@ export interface GrantHolder {
   answered(answer: Grant | Refused): void;
 }
 
-type Sessions = Pick<SessionSockets, "allow" | "close" | "suspend" | "resume">;
-
 interface Watch {
   readonly request: AskingRequest;
   readonly subject: Subject;
@@ -50,7 +47,7 @@ interface Watch {
   /** The async context of the request, in which every renewal calls `authorize`. */
   readonly context: SavedContext;
   grant: Grant;
-  timer: NodeJS.Timeout | undefined;
+  cancelTimer: (() => void) | undefined;
 }
 
 interface Recheck {
@@ -65,19 +62,23 @@ interface Question {
 
 export class Grants {
   readonly #authorizer: Authorizer;
-  readonly #sessions: Sessions;
-  readonly #users: Pick<UserLimits, "opened" | "closed">;
+  readonly #attempts: FailedAttempts;
+  readonly #parts: SessionGrantParts;
   readonly #watches = new Set<Watch>();
   /** The watches of refused requests that are still completing a write. A revocation withholds their replies. */
   readonly #refused = new Set<Watch>();
-  /** For each session, its request and the function that stops watching its grant. */
-  readonly #held = new Map<SubscriberId, { readonly request: AskingRequest; readonly release: () => void }>();
+  readonly #held = new Map<SubscriberId, SessionGrant>();
   readonly #questions = new Set<Question>();
 
-  constructor(authorizer: Authorizer, sessions: Sessions, users: Pick<UserLimits, "opened" | "closed">) {
-    this.#users = users;
+  constructor(
+    authorizer: Authorizer,
+    sessions: GrantedSessions,
+    users: SessionGrantParts["users"],
+    attempts: FailedAttempts,
+  ) {
     this.#authorizer = authorizer;
-    this.#sessions = sessions;
+    this.#attempts = attempts;
+    this.#parts = { grants: this, sessions, users };
   }
 
   /**
@@ -117,7 +118,7 @@ export class Grants {
    * the watch, and so does calling the returned function.
    */
   watch(request: AskingRequest, subject: Subject, grant: Grant, holder: GrantHolder): () => void {
-    const watch: Watch = { request, subject, grant, holder, context: new SavedContext(), timer: undefined };
+    const watch: Watch = { request, subject, grant, holder, context: new SavedContext(), cancelTimer: undefined };
     this.#watches.add(watch);
     this.#wait(watch);
     return () => this.#stop(watch);
@@ -125,33 +126,17 @@ export class Grants {
 
   /** Applies changes of a session's grant to it, and counts it towards its user's limit, until it is released. */
   hold(id: SubscriberId, request: AskingRequest, name: string, grant: Grant): void {
-    let current = grant;
-    const answered = (answer: Grant | Refused): void => {
-      const { user, access, history, presence, until } = current;
-      if (answer.granted) {
-        current = answer;
-        if (
-          answer.user !== user ||
-          answer.access !== access ||
-          answer.history !== history ||
-          answer.presence !== presence
-        )
-          this.#sessions.allow(id, answer);
-        return this.#sessions.resume(id);
-      }
-      this.release(id);
-      if (until <= Date.now()) this.#sessions.close(id, CLOSE_EXPIRED, "the permission has expired");
-      else this.#sessions.close(id, answer.because === "denied" ? CLOSE_DENIED : CLOSE_EXPIRED, answer.reason);
-    };
-    const stop = this.watch(request, name, grant, { answered, suspended: () => this.#sessions.suspend(id) });
-    this.#users.opened(grant.user);
-    const release = (): void => {
-      stop();
-      this.#users.closed(grant.user);
-    };
-    this.#held.set(id, { request, release });
+    this.#held.set(id, new SessionGrant(this.#parts, id, request, name, grant));
     // A new token can replace a suspended grant.
-    this.#sessions.resume(id);
+    this.#parts.sessions.resume(id);
+  }
+
+  /** Takes a token that Yarrow's client has sent on an open session; see `token-renewal.ts`. */
+  receiveToken(id: SubscriberId, token: string, address: string): void {
+    this.#held.get(id)?.receiveToken(token, {
+      mayTry: () => this.#attempts.mayTry(address),
+      refused: (answer) => this.#attempts.refused(answer, address),
+    });
   }
 
   /** The access of a session's credential to another document, if it allows writing. Errors: YARROW_TIMEOUT. */
@@ -219,20 +204,14 @@ export class Grants {
   }
 
   #stop(watch: Watch): void {
-    clearTimeout(watch.timer);
+    watch.cancelTimer?.();
     this.#watches.delete(watch);
     this.#refused.delete(watch);
   }
 
   #wait(watch: Watch): void {
-    clearTimeout(watch.timer);
-    const leftMs = watch.grant.until - Date.now();
-    if (leftMs === Infinity) return;
-    const wake = (): void => {
-      if (watch.grant.until > Date.now()) this.#wait(watch);
-      else void this.#renew(watch);
-    };
-    watch.timer = setTimeout(wake, Math.min(leftMs, EXPIRY_STEP_MS));
+    watch.cancelTimer?.();
+    watch.cancelTimer = wakeAt(watch.grant.until, () => void this.#renew(watch));
   }
 
   async #renew(watch: Watch): Promise<void> {

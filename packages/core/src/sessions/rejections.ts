@@ -22,6 +22,8 @@ export const CLOSE_DENIED = 4401;
 export const CLOSE_WRONG_SPACE = 4421;
 /** A new token or a later attempt may succeed. Every provider reconnects after this code. */
 export const CLOSE_EXPIRED = 4501;
+/** Its reason at the end of a grant. */
+export const EXPIRED = "the permission has expired";
 
 /** The same rejection within this time counts as a repeat. */
 const REPEAT_MS = 60_000;

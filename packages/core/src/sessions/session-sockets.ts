@@ -8,10 +8,10 @@
  */
 import type { EventEmitter } from "node:events";
 import type { Socket } from "node:net";
-import { CLOSE_DELETED, MESSAGE_CONFLICTS } from "@yarrow/client/wire";
+import { CLOSE_DELETED, MESSAGE_CONFLICTS, MESSAGE_TOKEN } from "@yarrow/client/wire";
 import { DOCUMENT_BYTES_MAX, YarrowError } from "@yarrow/protocol";
 import type { SubscriberId } from "@yarrow/replica";
-import { declaredClients, statelessFrame } from "@yarrow/relay";
+import { buildBinaryFrame, declaredClients, statelessFrame } from "@yarrow/relay";
 import type { SessionEvent, SessionRights } from "@yarrow/relay";
 import { WebSocket } from "ws";
 import type { Grant } from "../auth/authorize.ts";
@@ -31,12 +31,20 @@ import { nameProblem } from "../base/text/document-name.ts";
 import { tcpOf } from "../links/tcp.ts";
 import { Channel } from "./channel.ts";
 import type { ConflictWatch } from "./conflict-watch.ts";
+import { RENEWAL_INPUT_BYTES_MAX, RENEWAL_TOKEN_BYTES_MAX } from "./connection-limits.ts";
 import { DeliveryTimer, isSending } from "./delivery-timer.ts";
 import { HandOver, announcedClient } from "./hand-over.ts";
 import type { StaleEditsPort, StaleSession } from "./hand-over.ts";
-import { HeldOutput } from "./held-output.ts";
+import { HeldMessages } from "./held-messages.ts";
 import { HOCUSPOCUS, readStateless } from "./hocuspocus-frames.ts";
-import { CLOSE_GOING_AWAY, CLOSE_TOO_LARGE, CLOSE_TRY_LATER, isPermanent } from "./rejections.ts";
+import {
+  CLOSE_EXPIRED,
+  CLOSE_GOING_AWAY,
+  CLOSE_TOO_LARGE,
+  CLOSE_TRY_LATER,
+  EXPIRED,
+  isPermanent,
+} from "./rejections.ts";
 import { SessionWebSocket } from "./session-web-socket.ts";
 import { writeAtOnce } from "./write-at-once.ts";
 import type { BroadcastStatelessOptions, SessionInfo, StatelessMessage } from "../api/sessions.ts";
@@ -93,7 +101,9 @@ interface Session {
   frames: Buffer[] | undefined;
   state: "open" | "closing";
   /** Set while the session is suspended. */
-  held: HeldOutput | undefined;
+  held: HeldMessages | undefined;
+  /** Set from the end of its grant until it has a new one. */
+  heldInput: HeldMessages | undefined;
   /** See `announcedClient`. */
   ownClient: number | null | undefined;
   /** See `declaredClients`. A hand-over needs them after the relay has forgotten the session. */
@@ -133,6 +143,8 @@ export interface SessionSocketsOptions {
   /** Resolves when the events submitted so far are committed and their frames are written. */
   readonly committed?: () => Promise<void>;
   readonly stateless?: (message: StatelessMessage) => void;
+  /** Yarrow's client has sent a `MESSAGE_TOKEN`. */
+  readonly token?: (id: SubscriberId, token: string, address: string) => void;
   /** A session has sent its first frame. */
   readonly spoke?: (session: SessionInfo) => void;
   readonly closed?: (session: SessionInfo, id: SubscriberId, hasSpoken: boolean) => void;
@@ -206,6 +218,7 @@ export class SessionSockets {
       frames: undefined,
       state: "open",
       held: undefined,
+      heldInput: undefined,
       ownClient: undefined,
       declaredClients: undefined,
       handOver: undefined,
@@ -290,17 +303,34 @@ export class SessionSockets {
   suspend(id: SubscriberId): void {
     const session = this.#sessions.get(id);
     if (session?.state !== "open") return;
-    session.held ??= new HeldOutput(() =>
+    session.held ??= new HeldMessages(SESSION_BUFFER_BYTES_MAX, () =>
       this.close(id, CLOSE_TRY_LATER, "too many changes are waiting for authorization"),
     );
+  }
+
+  /** Does the same with a session's input, except for tokens. */
+  suspendInput(id: SubscriberId): void {
+    const session = this.#sessions.get(id);
+    if (session === undefined) return;
+    session.heldInput ??= new HeldMessages(RENEWAL_INPUT_BYTES_MAX, () => this.close(id, CLOSE_EXPIRED, EXPIRED));
   }
 
   resume(id: SubscriberId): void {
     const session = this.#sessions.get(id);
     if (session?.held === undefined) return;
-    const { held } = session;
+    const { held, heldInput } = session;
     session.held = undefined;
+    session.heldInput = undefined;
     held.release();
+    this.flush();
+    heldInput?.release();
+  }
+
+  /** Asks Yarrow's client for a new token, also while the session is suspended. */
+  requestToken(id: SubscriberId, round: number): void {
+    const session = this.#sessions.get(id);
+    if (session === undefined) return;
+    this.#queue(session, Buffer.from(buildBinaryFrame(Uint8Array.of(MESSAGE_TOKEN, round))));
     this.flush();
   }
 
@@ -493,6 +523,12 @@ export class SessionSockets {
     session.heard = true;
     // The protocol is binary. Applications use text frames for their own keep-alives, so those are ignored.
     if (!isBinary) return;
+    const isToken = session.backsOff && message[0] === MESSAGE_TOKEN;
+    if (session.heldInput !== undefined && !isToken) {
+      // Copied, because a view would keep the socket's whole chunk in memory.
+      const copy = Buffer.from(message);
+      return session.heldInput.add([copy], () => this.#onMessage(session, copy, true));
+    }
     if (!session.hasSpoken && !session.isBridge) this.#options.spoke?.(session.info);
     if (!session.hasSpoken) this.#options.activity?.opened(session.info);
     session.hasSpoken = true;
@@ -502,7 +538,8 @@ export class SessionSockets {
     if (session.shared !== undefined && message[0] === HOCUSPOCUS.sync) session.mayHaveEdited = true;
     if (session.ownClient === undefined) session.ownClient = announcedClient(message);
     if (session.backsOff) session.declaredClients = declaredClients(message) ?? session.declaredClients;
-    if (session.handOver !== undefined) session.handOver.receive(message);
+    if (isToken) this.#onToken(session, message.subarray(1));
+    else if (session.handOver !== undefined) session.handOver.receive(message);
     else if (session.backsOff && message.length === 1 && message[0] === MESSAGE_CONFLICTS)
       this.#watchConflicts(session);
     else if (session.shared !== undefined && message[0] === HOCUSPOCUS.stateless) this.#onStateless(session, message);
@@ -511,6 +548,10 @@ export class SessionSockets {
     // Readers stay connected, because they have no edits to throttle.
     if (this.#options.sent?.(user, message.length) === false && access !== "read")
       this.close(session.id, CLOSE_TRY_LATER, "your hourly upload limit is reached; try again later");
+  }
+
+  #onToken({ id, info }: Session, token: Uint8Array): void {
+    if (token.length <= RENEWAL_TOKEN_BYTES_MAX) this.#options.token?.(id, Buffer.from(token).toString(), info.address);
   }
 
   /** A message such as "save now" refers to the edits before it, so it waits until those are committed. */

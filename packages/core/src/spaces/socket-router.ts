@@ -108,6 +108,14 @@ export class SocketRouter implements ClientRouter {
     this.#sessions.get(id)?.sockets.suspend(id);
   }
 
+  suspendInput(id: SubscriberId): void {
+    this.#sessions.get(id)?.sockets.suspendInput(id);
+  }
+
+  requestToken(id: SubscriberId, round: number): void {
+    this.#sessions.get(id)?.sockets.requestToken(id, round);
+  }
+
   resume(id: SubscriberId): void {
     this.#sessions.get(id)?.sockets.resume(id);
   }

@@ -108,14 +108,8 @@ function signInBy(
   const authorizer = new Authorizer({ authorize, log: () => undefined });
   const counters = createCounters();
   const users = new UserLimits(userLimits, { isKnown: (name) => name === "old", counters });
-  return {
-    authentication: {
-      authorizer,
-      grants: new Grants(authorizer, sessions, users),
-      attempts: new FailedAttempts(counters),
-      users,
-    },
-  };
+  const attempts = new FailedAttempts(counters);
+  return { authentication: { authorizer, grants: new Grants(authorizer, sessions, users, attempts), attempts, users } };
 }
 
 describe("a listener whose program authorizes", () => {

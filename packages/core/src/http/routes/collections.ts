@@ -32,7 +32,7 @@ import { contentLength, readRecords } from "../../features/collections/read-reco
 import { admitRefill } from "../../features/collections/refill.ts";
 import { writeRecord } from "../../features/collections/write-record.ts";
 import { OTHER_OPERATIONS } from "../../scopes/operations.ts";
-import { HttpError, errorBody, errorReply, isInternal } from "../error-reply.ts";
+import { ExpiredError, HttpError, errorBody, errorReply, isInternal } from "../error-reply.ts";
 import { actorOf, jsonBody, list, prefixScope, route, text, whole } from "../route.ts";
 import type { RouteContext } from "../route.ts";
 import { assertInPrefix, known, parsePull, pullBody } from "./pull-body.ts";
@@ -222,7 +222,7 @@ async function save(context: Context, one: Write): Promise<WriteResult> {
   const may = (right: "write" | "manage", other: string): Promise<typeof right | false> =>
     demand(right, { name: other }).then(
       (caller) => actorOf(caller, user).access,
-      (error: unknown) => (REFUSALS[errorReply(error).status] === "denied" ? false : Promise.reject(error)),
+      (error: unknown) => (isDenial(error) ? false : Promise.reject(error)),
     );
   return writeRecord(collections, one, {
     user,
@@ -234,9 +234,15 @@ async function save(context: Context, one: Write): Promise<WriteResult> {
   });
 }
 
+function isDenial(error: unknown): boolean {
+  return !(error instanceof ExpiredError) && REFUSALS[errorReply(error).status] === "denied";
+}
+
 function failureOf({ caller, signal, log }: Context, error: unknown): WriteResult {
   signal.throwIfAborted();
   if (error instanceof YarrowError && error.code === "YARROW_FOLLOWER") throw error;
+  // The token has expired since the request began. That says nothing about this write, which a new token may save.
+  if (error instanceof ExpiredError) throw error;
   if (error instanceof WriteRefusedError) return { outcome: "invalid", message: error.reason };
   if (isInternal(error))
     log({ level: "error", message: "a write of a collection failed", fields: { error: messageOf(error) } });
