@@ -69,8 +69,8 @@ describe("a document", () => {
   });
 
   it.for([
-    ["a new token", "write", "ab"],
-    ["a token that may only read", "read", "b"],
+    ["a new token", "write", /^(ab|ba)$/],
+    ["a token that may only read", "read", /^b$/],
   ])("[AUT101] exchanges nothing from the end of its grant until %s", LONG, async ([, access, expected]) => {
     const late = Promise.withResolvers();
     const { peer, token, ann, bob, gaps, expire } = await startExpiring(() => late.promise);
@@ -82,14 +82,14 @@ describe("a document", () => {
     expect([textOf(ann).toJSON(), await storedText(peer, NAME)]).toEqual(["a", "b"]);
     late.resolve(tokenFor(HOUR_MS, "ann", access));
     await until(() => textOf(ann).length === 2 && (ann.state.saved || ann.state.readOnly));
-    expect([gaps, [...(await storedText(peer, NAME))].sort().join("")]).toEqual([[], expected]);
+    expect([gaps, await storedText(peer, NAME)]).toEqual([[], expect.stringMatching(expected)]);
   });
 
   it.for([
     ["returns its cached token", (first) => first, 3],
     ["fails", () => Promise.reject(new Error("login is down")), 3],
     ["hangs", () => new Promise(() => {}), 1],
-  ])("[WEB200] is closed only after its grant if the token function %s", LONG, async ([, next, callsMax]) => {
+  ])("[WEB230] is closed only after its grant if the token function %s", LONG, async ([, next, callsMax]) => {
     const { peer, client, token, ann, bob, expire, hasEnded } = await startExpiring(next);
     const others = Array.from({ length: 10 }, (_, index) => client.open(`other-${index}`));
     await until(() => others.every(({ state }) => state.connection === "connected"));
@@ -138,7 +138,10 @@ describe("a document", () => {
     const opened = vi.fn<() => void>();
     peer.on("session-opened", opened);
     const note = client.open("note");
-    await until(() => opened.mock.calls.length > 1 && note.state.connection === "connected");
+    await until(() => opened.mock.calls.length > 1);
+    textOf(note).insert(0, "a");
+    await note.saved();
+    expect(await storedText(peer)).toBe("a");
   });
 });
 
@@ -158,7 +161,7 @@ describe("the token function", () => {
     return { source, tokens, all, ask };
   }
 
-  it("[WEB200] is called once for each round, also at a later expiry of the same token", async () => {
+  it("[WEB230] is called once for each round, also at a later expiry of the same token", async () => {
     const { source, ask } = await documents(3, () => "old");
     const calls = [];
     for (const round of [0, 1, 2, 0, 0]) {
@@ -168,7 +171,7 @@ describe("the token function", () => {
     expect(calls).toEqual([1, 2, 3, 4, 5]);
   });
 
-  it("[WEB200] gives one new token to all documents, including those that open later", async () => {
+  it("[WEB230] gives one new token to all documents, including those that open later", async () => {
     const { source, tokens, ask } = await documents(3, () => "old");
     source.mockReturnValue("new");
     expect(await ask("old", 0)).toEqual(["new", "new", "new"]);
@@ -176,14 +179,14 @@ describe("the token function", () => {
     expect(source).toHaveBeenCalledTimes(1);
   });
 
-  it("[WEB200] that begins to read the name gives no document another's token", async () => {
+  it("[WEB230] that begins to read the name gives no document another's token", async () => {
     const { source, all } = await documents(2, () => "old");
     source.mockImplementation((scope) => Promise.resolve().then(() => scope.name));
     expect(await Promise.all(all.map((token) => token.replace("old", 0)))).toEqual(["note-0", "note-1"]);
     expect(await Promise.all(all.map((token) => token.get()))).toEqual(["note-0", "note-1"]);
   });
 
-  it("[WEB200] that answers after `reconnect` does not bring back the earlier user", async () => {
+  it("[WEB230] that answers after `reconnect` does not bring back the earlier user", async () => {
     const { source, all } = await documents(1, () => "ann 1");
     const [token] = all;
     const late = Promise.withResolvers();
@@ -219,14 +222,14 @@ describe("requests with an expired token", () => {
     upload: (client) => (addFile(client, "a", new Blob(["scan"])), uploads(client).saved()),
   };
 
-  it.for(Object.keys(uses))("[WEB201] of the %s wait for a new one", async (use) => {
+  it.for(Object.keys(uses))("[WEB231] of the %s wait for a new one", async (use) => {
     const { peer, client } = await start(EXPIRED_REPEATS);
     await uses[use](client);
     if (use === "collection") expect(await stored(peer, "pumps/1")).toEqual({ hours: 1 });
     else expect(await idsOf(peer, "a")).toHaveLength(1);
   });
 
-  it("[WEB201] of a download wait for a new one", async () => {
+  it("[WEB231] of a download wait for a new one", async () => {
     const { peer, client } = await start(EXPIRED_REPEATS);
     const other = startClient({ peers: [peer.url], token: tokenFor(HOUR_MS) });
     const id = addFile(other, "a", new Blob(["scan"]));
@@ -235,7 +238,7 @@ describe("requests with an expired token", () => {
   });
 
   it.for(Object.keys(uses))(
-    "[WEB201] of the %s are refused after that, and at once with a fixed token",
+    "[WEB231] of the %s are refused after that, and at once with a fixed token",
     async (use) => {
       const { peer, pause, client } = await start(Infinity);
       const fixed = startClient({ peers: [peer.url], token: tokenFor(-1) });
@@ -246,7 +249,7 @@ describe("requests with an expired token", () => {
     },
   );
 
-  it("[WEB201] of a refused list do not wait again", async () => {
+  it("[WEB231] of a refused list do not wait again", async () => {
     const { pause, client } = await start(Infinity);
     const errors = new Set();
     client.list("pumps/", ({ error }) => error && errors.add(error));
@@ -254,7 +257,7 @@ describe("requests with an expired token", () => {
     expect(pause).toHaveBeenCalledTimes(EXPIRED_REPEATS);
   });
 
-  it("[WEB201] wait if it expires between the start of a request and one of its writes", async () => {
+  it("[WEB231] wait if it expires between the start of a request and one of its writes", async () => {
     let issued = 0;
     const isExpired = ({ name }) => name !== undefined && issued === 1;
     const peer = await startPeer({
@@ -264,7 +267,7 @@ describe("requests with an expired token", () => {
     expect([issued, await stored(peer, "pumps/1")]).toEqual([2, { hours: 1 }]);
   });
 
-  it("[WEB201] wait if it expires during a poll", LONG, async () => {
+  it("[WEB231] wait if it expires during a poll", LONG, async () => {
     const peer = await startPeer({ authorize });
     const first = tokenFor(1_500);
     const end = Number(first.split(".")[2]);

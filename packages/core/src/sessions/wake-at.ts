@@ -7,7 +7,8 @@ const STEP_MS = 300_000;
 export function wakeAt(timeMs: number, action: () => void): () => void {
   let timer: NodeJS.Timeout | undefined;
   const wait = (): void => {
-    timer = setTimeout(() => (timeMs > Date.now() ? wait() : action()), Math.min(timeMs - Date.now(), STEP_MS));
+    const leftMs = Math.max(0, timeMs - Date.now());
+    timer = setTimeout(() => (timeMs > Date.now() ? wait() : action()), Math.min(leftMs, STEP_MS));
   };
   if (timeMs !== Infinity) wait();
   return () => clearTimeout(timer);
