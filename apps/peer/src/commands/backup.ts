@@ -155,8 +155,13 @@ export async function withBackupProgress<T>(
   const stop = onStopSignal();
   const ended = new AbortController();
   void stop.requested.then((by) => ended.abort(new YarrowError("YARROW_BACKUP_FAILED", `cancelled by ${by}`)));
+  const onProgress = (progress: BackupProgress): void => {
+    const { stage, done, total, waiting } = progress;
+    if (waiting === undefined) bar.at(json ? stage : STAGES[stage], done, total);
+    else bar.say(json ? JSON.stringify(progress) : `waiting for the archive: ${printable(waiting)}`);
+  };
   try {
-    return await work(({ stage, done, total }) => bar.at(json ? stage : STAGES[stage], done, total), ended.signal);
+    return await work(onProgress, ended.signal);
   } finally {
     bar.end();
     stop.release();

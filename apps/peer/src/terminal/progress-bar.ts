@@ -13,6 +13,8 @@ const LINE_INTERVAL_MS = 2_000;
 export interface ProgressBar {
   /** Reports `done` of `total` for the stage named by `label`. */
   at(label: string, done: number, total: number): void;
+  /** Prints a line that stays, in place of the bar. */
+  say(line: string): void;
   /** Removes the bar. */
   end(): void;
 }
@@ -36,6 +38,9 @@ export function createProgressBar(json: boolean, out: NodeJS.WriteStream = proce
       const bar = paint("█".repeat(full), "cyan") + paint("░".repeat(CELLS - full), "dim");
       out.write(`\r${bar} ${percent} ${label} ${paint(formatDuration(now - startedMs), "dim")}\u001b[K`);
       drawn = true;
+    },
+    say(line) {
+      out.write(`${drawn ? "\r\u001b[K" : ""}${line}\n`);
     },
     end() {
       if (drawn) out.write("\r\u001b[K");

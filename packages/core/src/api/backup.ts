@@ -18,7 +18,7 @@ export interface BackupOptions {
  * the schedule's folder. Times are by the peer's clock, in ms since the Unix epoch.
  */
 export interface BackupStatus {
-  readonly running: BackupProgress | undefined;
+  readonly running: Omit<BackupProgress, "waiting"> | undefined;
   readonly last: { readonly takenMs: number; readonly file: string; readonly bytes: number } | undefined;
   readonly taken: number;
   readonly failures: number;
@@ -90,4 +90,6 @@ export interface BackupProgress {
   readonly stage: "wait" | "copy" | "hash" | "rows" | "documents";
   readonly done: number;
   readonly total: number;
+  /** Set when reading an archive has begun to wait for its store: the error of the failed request. */
+  readonly waiting?: string | undefined;
 }

@@ -1,6 +1,6 @@
 /**
- * The queue of erasures that a peer still has to apply to its archive. Each erasure runs twice, because during the
- * first pass another peer may be merging the erased content into a new object, or may upload it a moment later.
+ * The queue of erasures that a peer still has to apply to its archive. Each erasure runs again after a pause, until
+ * a repetition finds nothing, because another peer may have been merging or uploading the content (`erasure-guard.ts`).
  */
 import { Cache } from "../base/caches/cache.ts";
 import type { ArchiveRow } from "./archive-row.ts";
@@ -14,8 +14,6 @@ export interface ArchiveErasure {
   readonly isLast: boolean;
 }
 
-/** The delay before the second pass. It exceeds the duration of a merge plus the time that merged objects are kept. */
-const AGAIN_MS = 10 * 60_000;
 /** The queue limit. Beyond it, the oldest entries are dropped and lose their second pass. */
 const ERASURES_MAX = 10_000;
 
@@ -44,16 +42,22 @@ export function withName(erasures: readonly ArchiveErasure[], name: string, nowM
 }
 
 /** Returns undefined if no erasure is due. */
-export function nextDue(erasures: readonly ArchiveErasure[], nowMs: number): ArchiveErasure | undefined {
+export function nextDue(
+  erasures: readonly ArchiveErasure[],
+  nowMs: number,
+  againMs: number,
+): ArchiveErasure | undefined {
   // A due time far in the future means that the clock was wrong, so treat it as due.
-  return erasures.find(({ dueMs }) => dueMs <= nowMs || dueMs > nowMs + AGAIN_MS);
+  return erasures.find(({ dueMs }) => dueMs <= nowMs || dueMs > nowMs + againMs);
 }
 
+/** `objects` is the number that still had the content. */
 export function afterDoing(
   erasures: readonly ArchiveErasure[],
   done: ArchiveErasure,
-  nowMs: number,
+  objects: number,
+  nextMs: number,
 ): readonly ArchiveErasure[] {
   const others = erasures.filter((one) => one !== done);
-  return done.isLast ? others : [...others, { name: done.name, dueMs: nowMs + AGAIN_MS, isLast: true }];
+  return done.isLast && objects === 0 ? others : [...others, { name: done.name, dueMs: nextMs, isLast: true }];
 }

@@ -18,6 +18,8 @@ export interface Walk {
   readonly start: DocumentKey | "";
   readonly after: DocumentKey | "";
   readonly hasWrapped: boolean;
+  /** The archive has the content, so this walk reads nothing from it and uploads only fences. */
+  readonly onlyFences?: true;
 }
 
 export interface ArchiveMark {
@@ -38,10 +40,12 @@ export interface ArchiveMark {
 interface StoredMark extends ArchiveMark {
   readonly url: string;
   readonly epoch: string;
+  /** Absent if a release before 0.14.0 wrote the mark. Those did not archive all of each fence. */
+  readonly coversFences?: true;
 }
 
 export function writeMark(folder: string, url: string, epoch: string, mark: ArchiveMark): void {
-  const stored: StoredMark = { url, epoch, ...mark };
+  const stored: StoredMark = { url, epoch, coversFences: true, ...mark };
   replaceFile(path.join(folder, FILE), JSON.stringify(stored), { isDurable: false });
 }
 
@@ -56,8 +60,15 @@ export function readMark(folder: string, url: string, boots: readonly BootRow[])
   if (index < 0) return undefined;
   // If the database was rolled back, the mark may refer to later rows that no longer exist.
   const last = (boots[index + 1]?.firstSequence ?? Infinity) - 1;
-  const { own, others, walk, erasures, notRestored, hasManifest } = stored;
+  const { own, others, erasures, notRestored, hasManifest } = stored;
+  const walk = stored.coversFences === true ? stored.walk : walkAfterUpgrade(stored.walk);
   return { own: Math.min(own, last), others: Math.min(others, last), walk, erasures, notRestored, hasManifest };
+}
+
+/** An unfinished backfill starts again, because it has not compared fences so far. */
+function walkAfterUpgrade(unfinished: Walk | undefined): Walk {
+  const all = { start: "", after: "", hasWrapped: true } as const;
+  return unfinished === undefined ? { ...all, onlyFences: true } : all;
 }
 
 function parse(file: string): StoredMark | undefined {

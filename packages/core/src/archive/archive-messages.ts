@@ -8,8 +8,10 @@ export type ArchiveReport =
   | { readonly kind: "written"; readonly bytes: number }
   /** Rows were pruned from the history before they were archived. */
   | { readonly kind: "gap" }
-  /** A round of maintenance ended. `failure` is set if it failed; it will be retried. */
+  /** A round of maintenance ended or waits. `failure` is set if it failed; it will be retried. */
   | { readonly kind: "maintenance"; readonly failure: string | undefined }
+  /** The object store has stopped answering pending requests, or has resumed. */
+  | { readonly kind: "silence"; readonly failure: string | undefined }
   /** An audit found missing objects. `example` describes one of them. */
   | { readonly kind: "missing"; readonly objects: number; readonly example: string }
   /** This peer has uploaded everything that the archive lacked after a loss. */

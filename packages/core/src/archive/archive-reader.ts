@@ -8,7 +8,7 @@ import { likelyEndBytes, readBlock, readIndex } from "./archive-object.ts";
 import type { Block, ObjectIndex, PackedRows } from "./archive-object.ts";
 import type { ArchiveRow } from "./archive-row.ts";
 import type { Piece, Run } from "./contents.ts";
-import { ObjectGoneError } from "./object-errors.ts";
+import { ObjectGoneError, ObjectRewrittenError } from "./object-errors.ts";
 import type { ObjectStore } from "./object-store/object-store.ts";
 
 /** The document keys greater than `after`, up to and including `through`. */
@@ -25,6 +25,14 @@ interface Opened {
 
 /** Objects up to this size are fetched in one request. */
 const WHOLE_BYTES = 4 * 1024;
+/** How often in a row a read continues after an erasure without getting further. */
+const REWRITES_MAX = 5;
+
+/** How far a read has come: the key of its last row, and the number of rows with that key. */
+interface Position {
+  readonly key: DocumentKey;
+  readonly rows: number;
+}
 
 export class ArchiveReader {
   readonly storage: ObjectStore;
@@ -43,9 +51,30 @@ export class ArchiveReader {
 
   /**
    * Yields the rows of a run that may lie in a key range, in order, one block at a time. Fetches about `chunkBytes` per
-   * request, and reads one request ahead.
+   * request, and reads one request ahead. If an erasure rewrites an object, it continues with the next row of the new one,
+   * because a slow base would otherwise start again after each erasure.
    */
   async *read(run: Run, range: KeyRange, chunkBytes: number): AsyncGenerator<ArchiveRow[]> {
+    let position: Position | undefined;
+    for (let rewrites = 0; ; rewrites++) {
+      const blocks =
+        position === undefined
+          ? this.#readRun(run, range, chunkBytes)
+          : skipThrough(position, this.#readRun(run, { ...range, after: justBefore(position.key) }, chunkBytes));
+      try {
+        for await (const rows of blocks) {
+          position = advance(position, rows);
+          rewrites = 0;
+          yield rows;
+        }
+        return;
+      } catch (error) {
+        if (!(error instanceof ObjectRewrittenError) || rewrites >= REWRITES_MAX) throw error;
+      }
+    }
+  }
+
+  async *#readRun(run: Run, range: KeyRange, chunkBytes: number): AsyncGenerator<ArchiveRow[]> {
     let ahead: Promise<PackedRows[]> | undefined;
     for (const piece of within(run, range)) {
       const opened = await this.#open(piece);
@@ -91,7 +120,7 @@ export class ArchiveReader {
     return opened;
   }
 
-  /** Also throws ObjectGoneError if an erasure has rewritten the object since its index was read. */
+  /** Also throws ObjectGoneError if the object has been replaced since its index was read. */
   async #readBlocks(
     piece: Pick<Piece, "key" | "bytes">,
     before: Opened,
@@ -102,7 +131,8 @@ export class ArchiveReader {
     } catch (error) {
       this.#opened.delete(piece.key);
       const { index } = await this.#open(piece);
-      throw isDeepStrictEqual(index, before.index) ? error : new ObjectGoneError(piece.key);
+      if (isDeepStrictEqual(index, before.index)) throw error;
+      throw index.rows === before.index.rows ? new ObjectRewrittenError(piece.key) : new ObjectGoneError(piece.key);
     }
   }
 
@@ -123,6 +153,26 @@ export class ArchiveReader {
     this.bytesRead += bytes.length;
     return bytes;
   }
+}
+
+function advance(before: Position | undefined, rows: readonly ArchiveRow[]): Position {
+  const { key } = rows.at(-1)!;
+  const last = rows.length - 1 - rows.findLastIndex((row) => row.key !== key);
+  return { key, rows: before?.key === key ? before.rows + last : last };
+}
+
+/** Leaves out the rows up to a position. */
+async function* skipThrough(position: Position, blocks: AsyncIterable<ArchiveRow[]>): AsyncGenerator<ArchiveRow[]> {
+  let seen = 0;
+  for await (const rows of blocks) {
+    const later = rows.filter(({ key }) => key > position.key || (key === position.key && ++seen > position.rows));
+    if (later.length > 0) yield later;
+  }
+}
+
+/** A prefix sorts before the key itself. */
+function justBefore(key: DocumentKey): DocumentKey {
+  return key.slice(0, -1) as DocumentKey;
 }
 
 /** Selects the sorted parts that may overlap a key range. A part may end with the key that the next one starts with. */

@@ -1,18 +1,19 @@
 /**
  * Continuous archiving: uploads a peer's committed changes to an archive. Runs in the archive thread and reads the
- * peer's database. The work is split into three concurrent loops, called lanes.
+ * peer's database. The work is split into concurrent loops, called lanes.
  *
  * Invariants
  * 1. The mark advances only after the rows are uploaded. A crash in between stores them twice.
  * 2. Changes from this peer's clients are uploaded first. Changes from other peers are uploaded only if those peers
  *    have had time to do it and have not.
  * 3. Pending changes wait in the log on disk. Each lane holds at most one batch in memory.
- * 4. The `own` lane uploads this peer's changes and waits for no other request. The `rest` lane handles other peers'
- *    changes, backfills and erasures. The `audit` lane writes manifests and looks for missing objects.
+ * 4. The `own` lane uploads this peer's changes and waits for no other request. The `rest` lane uploads other peers'
+ *    changes. Backfills and erasures have a lane each, because they can take hours on a slow line. The `audit` lane writes
+ *    manifests and looks for missing objects.
  * 5. One lane may advance the mark while another is waiting, so the mark never moves backwards.
  */
 import { abortWith } from "@yarrow/client/wire";
-import { YarrowError } from "@yarrow/protocol";
+import { lastErasure, YarrowError } from "@yarrow/protocol";
 import type { ClusterId, PeerId } from "@yarrow/protocol";
 import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
 import { DEFAULT_DELAYS } from "../base/time/delays.ts";
@@ -26,8 +27,9 @@ import { unlessAborted } from "../base/concurrency/unless-aborted.ts";
 import { ReplicaSource } from "../store/connections/snapshots.ts";
 import { readLineage } from "../companions/records.ts";
 import { withSnapshot } from "../store/connections/snapshots.ts";
-import { encodeObject, sizeOf } from "./archive-object.ts";
+import { sizeOf } from "./archive-object.ts";
 import { afterDoing, ErasureWatch, nextDue, withName } from "./archive-erasures.ts";
+import type { ArchiveErasure } from "./archive-erasures.ts";
 import { readMark, writeMark } from "./archive-mark.ts";
 import type { ArchiveMark } from "./archive-mark.ts";
 import { ArchiveReader } from "./archive-reader.ts";
@@ -35,9 +37,10 @@ import { compareRows } from "./archive-row.ts";
 import type { ArchiveRow } from "./archive-row.ts";
 import type { ArchiveReport } from "./archive-messages.ts";
 import { Audit } from "./audit.ts";
-import { listAbout, listContents } from "./contents.ts";
+import { listAbout, listLog } from "./contents.ts";
 import { DeduplicationIndex } from "./deduplication-index.ts";
 import { eraseFrom } from "./erase-archived.ts";
+import { ErasureGuard } from "./erasure-guard.ts";
 import { describeMissing } from "./find-missing.ts";
 import type { MissingObject } from "./find-missing.ts";
 import { clusterKey, KEEP_DELETED_KEY, KeyMaker } from "./keys.ts";
@@ -82,10 +85,11 @@ export interface ArchiverParts {
   readonly report: (report: ArchiveReport) => void;
   /** A number that changes soon after the log does. With it, an idle archiver needs no database connection. */
   readonly logVersion?: () => number;
-  readonly delays?: ArchiveDelays;
+  readonly delays?: Partial<ArchiveDelays>;
 }
 
-export type Lane = "own" | "rest" | "audit";
+const LANES = ["own", "rest", "backfill", "erasure", "audit"] as const;
+export type Lane = (typeof LANES)[number];
 
 interface Identity {
   readonly peerId: PeerId;
@@ -107,6 +111,9 @@ export class Archiver {
   readonly #keys: KeyMaker;
   readonly #deduplication: DeduplicationIndex;
   readonly #audit: Audit;
+  readonly #guard: ErasureGuard;
+  /** What the object store last said about an outage that its requests are still waiting out. */
+  #silence: string | undefined;
   /** Missing objects that the current backfill makes up for. */
   #repairing: ReadonlySet<string> | undefined;
   /** Missing objects that no backfill has made up for yet, as of the last audit. */
@@ -157,7 +164,8 @@ export class Archiver {
 
   constructor(parts: ArchiverParts, identity: Identity, mark: ArchiveMark | undefined) {
     this.#parts = parts;
-    this.#delays = parts.delays ?? DEFAULT_DELAYS.archive;
+    this.#delays = { ...DEFAULT_DELAYS.archive, ...parts.delays };
+    this.#guard = new ErasureGuard(parts.storage, { againMs: this.#delays.erasureAgainMs });
     this.#identity = identity;
     this.#reader = new ArchiveReader(parts.storage, undefined, parts.caches);
     this.#keys = new KeyMaker(identity.peerId, identity.epoch);
@@ -190,15 +198,17 @@ export class Archiver {
     };
     // Maintenance does not wait for this peer to mark the archive.
     const historyMs = this.#identity.keepsDeleted ? undefined : this.#parts.historyMs;
-    const archive = { storage, keys: this.#keys, clusterId: this.#identity.clusterId };
-    const maintenance = new Maintenance({ ...archive, keepMs, historyMs, written, now: Date.now, hasChanged });
+    const archive = { storage, keys: this.#keys, clusterId: this.#identity.clusterId, guard: this.#guard };
+    const periods = { keepMs, historyMs, turnMs: this.#delays.maintenanceMs };
+    const maintenance = new Maintenance({ ...archive, ...periods, written, now: Date.now, hasChanged });
     signal.addEventListener("abort", () => this.#resumeLanes(true));
-    const stopPolling = onInterval(this.#delays.turnMs, () => this.#resumeIdleLanes());
+    const stopPolling = onInterval(this.#delays.turnMs, () => {
+      this.#resumeIdleLanes();
+      this.#reportSilence();
+    });
     const leave = batches.join((share) => (this.#batchBytes = Math.max(BATCH_BYTES_MIN, BATCH_BYTES * share)));
     const loops = [
-      this.#runLane("own", signal),
-      this.#runLane("rest", signal),
-      this.#runLane("audit", signal),
+      ...LANES.map((lane) => this.#runLane(lane, signal)),
       maintenance.run(signal, (error) =>
         report({ kind: "maintenance", failure: error === undefined ? undefined : messageOf(error) }),
       ),
@@ -232,7 +242,7 @@ export class Archiver {
   async #runLane(lane: Lane, signal: AbortSignal): Promise<void> {
     for (let failures = 0; !signal.aborted;) {
       let waitMs = this.#delays.turnMs;
-      if (lane === "audit" ? !this.#hasAuditWork() : this.#isUpToDate()) {
+      if (!this.#hasWork(lane)) {
         await new Promise<void>((resume) => this.#idleLanes.push(resume));
         continue;
       }
@@ -251,6 +261,25 @@ export class Archiver {
       this.#report();
       if (!signal.aborted) await this.#pause(lane, waitMs);
     }
+  }
+
+  #hasWork(lane: Lane): boolean {
+    if (this.#failuresByLane.has(lane)) return true;
+    switch (lane) {
+      case "own":
+      case "rest":
+        return !this.#isUpToDate();
+      case "backfill":
+        return this.#mark.walk !== undefined;
+      case "erasure":
+        return this.#dueErasure() !== undefined;
+      case "audit":
+        return this.#audit.isDue || this.#audit.isRecordDue || this.#isRepaired();
+    }
+  }
+
+  #dueErasure(): ArchiveErasure | undefined {
+    return nextDue(this.#mark.erasures, Date.now(), this.#delays.erasureAgainMs);
   }
 
   async #pause(lane: Lane, ms: number): Promise<void> {
@@ -285,7 +314,7 @@ export class Archiver {
 
   /** True if nothing has changed since the archive was reported up to date, which is the usual case. */
   #isUpToDate(): boolean {
-    if (nextDue(this.#mark.erasures, Date.now()) !== undefined) return false;
+    if (this.#dueErasure() !== undefined) return false;
     if (this.#upToDateThrough === undefined) return false;
     const version = this.#parts.logVersion?.();
     if (version !== undefined && version === this.#upToDateVersion && this.#openSource === undefined) return true;
@@ -315,21 +344,25 @@ export class Archiver {
       this.#clusterCheck = undefined;
       throw error;
     }));
-    if (lane === "audit") return this.#auditTurn(signal);
-    const last = this.#pollLog();
-    if (lane === "own") {
-      const due = Math.max(this.#urgentThrough, this.#dueAfter(this.#delays.ownMs));
-      return due > this.#mark.own && this.#uploadOwn(last, signal);
+    switch (lane) {
+      case "own": {
+        const last = this.#pollLog();
+        const due = Math.max(this.#urgentThrough, this.#dueAfter(this.#delays.ownMs));
+        return due > this.#mark.own && this.#uploadOwn(last, signal);
+      }
+      case "rest": {
+        this.#pollLog();
+        const hasMore = await this.#uploadOthers(signal);
+        if (performance.now() - this.#clusterCheckedAt > CLUSTER_CHECK_MS) await this.#checkCluster(signal);
+        return hasMore;
+      }
+      case "backfill":
+        return this.#walk(signal);
+      case "erasure":
+        return this.#eraseNext(signal);
+      case "audit":
+        return this.#auditTurn(signal);
     }
-    const hasMoreOfOthers = await this.#uploadOthers(signal);
-    if (performance.now() - this.#clusterCheckedAt > CLUSTER_CHECK_MS) await this.#checkCluster(signal);
-    const isWalking = await this.#walk(signal);
-    const isErasing = await this.#eraseNext(signal);
-    return hasMoreOfOthers || isWalking || isErasing;
-  }
-
-  #hasAuditWork(): boolean {
-    return this.#audit.isDue || this.#audit.isRecordDue || this.#isRepaired() || this.#failuresByLane.has("audit");
   }
 
   #isRepaired(): boolean {
@@ -372,22 +405,28 @@ export class Archiver {
     );
   }
 
-  /**
-   * Applies one erasure, once its deletion is archived and no earlier upload is in flight. Returns true if there may be
-   * more.
-   */
+  /** Applies one erasure, once its deletion is archived. Returns true if there may be more. */
   async #eraseNext(signal: AbortSignal): Promise<boolean> {
-    const due = nextDue(this.#mark.erasures, Date.now());
+    const due = this.#dueErasure();
     if (due === undefined || this.#mark.own < this.#urgentThrough) return false;
     const { storage, report, folder } = this.#parts;
+    const { name } = due;
+    const guard = this.#guard;
     try {
-      const lineages = withSnapshot(folder, (store) => [...readLineage(store, due.name)]);
-      const also = lineages.flatMap(([incarnation, { erased }]) => (erased === undefined ? [] : incarnation));
-      const objects = await eraseFrom(storage, await listContents(storage, signal), due.name, "erasure", also);
-      this.#move({ erasures: afterDoing(this.#mark.erasures, due, Date.now()) });
-      report({ kind: "erased", name: due.name, objects });
+      const erased = withSnapshot(folder, (store) => ({
+        name,
+        end: lastErasure(store.readDocument(name)?.incarnation ?? 0),
+        also: [...readLineage(store, name)].flatMap(([one, lineage]) => (lineage.erased === undefined ? [] : one)),
+      }));
+      // Before the listing, so that it shows every upload of this peer that can have the content.
+      await guard.announce(erased, signal);
+      const log = await listLog(storage, 0, signal);
+      const objects = await eraseFrom(storage, { log }, name, "erasure", erased.also, { guard, signal });
+      const nextMs = Date.now() + this.#delays.erasureAgainMs;
+      this.#move({ erasures: afterDoing(this.#mark.erasures, due, objects, nextMs) });
+      report({ kind: "erased", name, objects });
     } catch (error) {
-      // Another peer merged a listed object. The next turn lists the archive again.
+      // Maintenance kept replacing listed objects. The next turn lists the archive again.
       if (!(error instanceof ObjectGoneError)) throw error;
     }
     return true;
@@ -541,11 +580,10 @@ export class Archiver {
 
   async #put(rows: readonly ArchiveRow[], signal: AbortSignal): Promise<void> {
     if (rows.length === 0) return;
-    const bytes = encodeObject(rows.toSorted(compareRows));
     const key = this.#keys.log(rows);
-    await this.#parts.storage.put(key, bytes, signal);
+    const bytes = await this.#guard.begin().put(key, rows.toSorted(compareRows), signal);
     this.#audit.written(key);
-    this.#parts.report({ kind: "written", bytes: bytes.length });
+    this.#parts.report({ kind: "written", bytes });
   }
 
   #move(to: Partial<ArchiveMark>): void {
@@ -554,6 +592,7 @@ export class Archiver {
     this.#mark = { ...before, ...to, own, others };
     const hasMoved = (Object.keys(to) as (keyof ArchiveMark)[]).some((part) => this.#mark[part] !== before[part]);
     if (hasMoved) writeMark(this.#parts.folder, this.#parts.storage.url, this.#identity.epoch, this.#mark);
+    if (this.#mark.walk !== before.walk || this.#mark.erasures !== before.erasures) this.#resumeIdleLanes();
   }
 
   #restartedMark(): Omit<ArchiveMark, "erasures"> {
@@ -565,6 +604,13 @@ export class Archiver {
     return withSnapshot(this.#snapshotFolder(), (store) => store.lastArrivalMs());
   }
 
+  /** A lane reports only between its turns, and one large upload may take many minutes. */
+  #reportSilence(): void {
+    const failure = this.#parts.storage.silence?.();
+    if (failure !== this.#silence) this.#parts.report({ kind: "silence", failure });
+    this.#silence = failure;
+  }
+
   #report(): void {
     const [laneFailure] = [...this.#failuresByLane.values()].map(({ message }) => message);
     const [lost] = this.#lost;
@@ -574,7 +620,7 @@ export class Archiver {
     const next = last > through ? this.#source.arrivalMsAfter(through) : undefined;
     const isComplete = this.#mark.walk === undefined && lost === undefined;
     this.#upToDateThrough = isComplete && last === through && failure === undefined ? last : undefined;
-    const isErasing = nextDue(this.#mark.erasures, Date.now()) !== undefined;
+    const isErasing = this.#dueErasure() !== undefined;
     const waiting = { isErasing, waitingRows: last - through, waitingSinceMs: next, lastSequence: last };
     this.#parts.report({ kind: "state", failure, isComplete, notRestored: this.#notRestored(), ...waiting });
   }

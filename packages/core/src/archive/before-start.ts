@@ -5,6 +5,7 @@
 import { YarrowError } from "@yarrow/protocol";
 import type { ClusterId } from "@yarrow/protocol";
 import type { ArchiveOptions } from "../api/archive.ts";
+import type { BackupProgress } from "../api/backup.ts";
 import { hasReplica } from "../backup/restore-target.ts";
 import { backupSlots, errorOf, runInBackupThread } from "../backup/run-backup.ts";
 import type { LogLine } from "../base/monitoring/log.ts";
@@ -76,8 +77,12 @@ async function restore(url: string, archive: ProbedArchive | undefined, parts: S
   }
   log({ level: "info", message: "restoring the empty data folder from the archive", fields });
   const job: RestoreArchive = { kind: "restore-archive", url, folder, timeMs: undefined, clusterId, atStart: true };
+  const onProgress = ({ waiting }: BackupProgress): void => {
+    if (waiting === undefined) return;
+    log({ level: "warn", message: "the restore is waiting for the archive", fields: { ...fields, error: waiting } });
+  };
   const { documents, sinceMs } = await backupSlots.run(() =>
-    runInBackupThread<RestoredArchive>(job, {}, parts.authorities.extra),
+    runInBackupThread<RestoredArchive>(job, { onProgress }, parts.authorities.extra),
   );
   log({ level: "info", message: "restored from the archive", fields: { ...fields, ...documents } });
   if (sinceMs !== undefined) return;

@@ -59,11 +59,11 @@ export interface Base {
  * appears. Errors: YARROW_CLUSTER_MISMATCH if two clusters write here, and those of the object store.
  */
 export async function listContents(storage: ObjectStore, signal?: AbortSignal): Promise<Contents> {
-  const [about, bases, log] = await Promise.all([
-    listAbout(storage, signal),
-    listBases(storage, signal),
-    listLog(storage, 0, signal),
-  ]);
+  // Maintenance writes a base, then moves the earliest time, and then deletes. In this order, a later listing explains
+  // whatever an earlier one lacks, however long each takes.
+  const log = await listLog(storage, 0, signal);
+  const bases = await listBases(storage, signal);
+  const about = await listAbout(storage, signal);
   return { ...about, log, bases };
 }
 
@@ -94,7 +94,7 @@ export async function listAbout(storage: ObjectStore, signal?: AbortSignal): Pro
   return { clusterId: [...clusterIds][0], sinceMs, since, keepsDeleted };
 }
 
-async function listBases(storage: ObjectStore, signal: AbortSignal | undefined): Promise<BaseObject[]> {
+export async function listBases(storage: ObjectStore, signal: AbortSignal | undefined): Promise<BaseObject[]> {
   const bases: BaseObject[] = [];
   for await (const { key } of storage.list("base/", undefined, signal)) bases.push(...present(readBaseKey(key)));
   return bases;

@@ -24,6 +24,8 @@ export class DeduplicationIndex {
   readonly #groups: Cache<readonly string[], true>;
   /** Objects that have been read and may appear in a later listing. */
   #known = new Set<string>();
+  /** On a slow line, a read outlasts the call that began it, and the next call must not begin it again. */
+  readonly #reading = new Map<string, Promise<void>>();
 
   /** `peer` is this peer's id as it appears in object keys. */
   constructor(reader: ArchiveReader, peer: string, caches?: SpaceCaches) {
@@ -44,7 +46,7 @@ export class DeduplicationIndex {
     const unread = listed.filter(({ key, peer }) => peer !== this.#peer && !this.#known.has(key)).reverse();
     let room = BYTES_PER_LOOK;
     const next = unread.slice(0, OBJECTS_PER_LOOK).filter(({ bytes }, i) => (room -= bytes) >= 0 || i === 0);
-    await Promise.all(next.map(async (object) => this.#readOne(object)));
+    await Promise.all(next.map(async (object) => this.#readOnce(object)));
     return next.length === unread.length;
   }
 
@@ -52,7 +54,14 @@ export class DeduplicationIndex {
     return this.#digests.has(digestOf(row));
   }
 
-  async #readOne(object: LogObject): Promise<void> {
+  #readOnce(object: LogObject): Promise<void> {
+    const { key } = object;
+    const reading = this.#reading.get(key) ?? this.#read(object).finally(() => this.#reading.delete(key));
+    this.#reading.set(key, reading);
+    return reading;
+  }
+
+  async #read(object: LogObject): Promise<void> {
     const rows = await this.#reader.readAll(object);
     const group = rows.map((row) => digestOf(row)).filter((digest) => !this.#digests.has(digest));
     const isKept = group.length > 0 && this.#groups.set(group, true, group.length);

@@ -6,15 +6,16 @@
  *   base/NEWEST-WRITTEN-PEER-BOOT-NUMBER                     a full snapshot, as a list of pieces
  *   piece/WRITTEN-PEER-BOOT-NUMBER                           part of a base
  *   manifest/WRITTEN-PEER-BOOT-NUMBER                        a list of objects that must exist
+ *   erased/DAY-NAME-FROM-UNTIL                               a note that these incarnations of a name are erased
  *   about/cluster-ID                                         the cluster that owns the archive
  *   about/since-TIME-PEER                                    the earliest time that can be restored
  *   about/keep-deleted                                       bases must keep deleted content
  *
  * Times are ms since the Unix epoch, in 13 digits. WRITTEN is by the writer's clock; the others are arrival times of
  * changes. FIRST and LAST are prefixes of the smallest and largest document key in the object. An object without them
- * may hold any key.
+ * may hold any key. NAME is a hash.
  */
-import type { ClusterId, DocumentKey } from "@yarrow/protocol";
+import type { ClusterId, DocumentKey, Incarnation } from "@yarrow/protocol";
 import { KEY_DIGITS } from "./archive-row.ts";
 import type { ArchiveRow } from "./archive-row.ts";
 
@@ -28,6 +29,7 @@ export const MERGED_AFTER_MS = 2 * 60_000;
 const TRACKED = "_m";
 /** Precedes `TRACKED` in the key of a log object that a merge has filled. */
 const FULL = "_f";
+export const NAME_HASH_DIGITS = 32;
 const MS_DIGITS = 13;
 const PEER_DIGITS = 12;
 const RANGE_DIGITS = 6;
@@ -52,6 +54,22 @@ export interface BaseObject {
   readonly key: string;
   readonly newestMs: number;
   readonly writtenMs: number;
+}
+
+export interface PieceObject {
+  readonly key: string;
+  readonly writtenMs: number;
+  /** One run of a peer. */
+  readonly writer: string;
+}
+
+/** Peers that erase the same content on the same day write the same note. Releases before 0.14.0 ignore notes. */
+export interface ErasureNote {
+  readonly dayMs: number;
+  readonly nameHash: string;
+  readonly from: Incarnation;
+  /** Exclusive. */
+  readonly until: Incarnation;
 }
 
 /** Generates unique object keys for one run of a peer. */
@@ -132,10 +150,20 @@ export function readBaseKey(key: string): BaseObject | undefined {
   return written === undefined ? undefined : { key, newestMs: Number(newest), writtenMs: Number(written) };
 }
 
-/** Returns when a piece was written. */
-export function readPieceKey(key: string): number | undefined {
-  const [, written] = /^piece\/(\d{13})-\w+-\w+-\d+$/.exec(key) ?? [];
-  return written === undefined ? undefined : Number(written);
+export function readPieceKey(key: string): PieceObject | undefined {
+  const [, written, writer] = /^piece\/(\d{13})-(\w+-\w+)-\d+$/.exec(key) ?? [];
+  return writer === undefined ? undefined : { key, writtenMs: Number(written), writer };
+}
+
+export function noteKey({ dayMs, nameHash, from, until }: ErasureNote): string {
+  return `erased/${digits(dayMs)}-${nameHash}-${from}-${until}`;
+}
+
+export function readNoteKey(key: string): ErasureNote | undefined {
+  const [, day, nameHash, from, until] = /^erased\/(\d{13})-([0-9a-f]+)-(\d+)-(\d+)$/.exec(key) ?? [];
+  return nameHash === undefined
+    ? undefined
+    : { dayMs: Number(day), nameHash, from: Number(from), until: Number(until) };
 }
 
 /** Returns when a manifest was written. */

@@ -6,11 +6,15 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterId } from "@yarrow/protocol";
 import { Slots } from "../base/concurrency/shared-slots.ts";
+import { DEFAULT_DELAYS } from "../base/time/delays.ts";
 import { ArchiveReader } from "./archive-reader.ts";
 import { isBaseDue } from "./base-schedule.ts";
 import { listAbout, listContents, sourcesAt } from "./contents.ts";
 import type { Contents } from "./contents.ts";
 import type { DeletionWindow } from "./deleted-content.ts";
+import { eraseNoted } from "./erase-archived.ts";
+import { ErasureGuard } from "./erasure-guard.ts";
+import type { GuardedJob } from "./erasure-guard.ts";
 import { MERGED_AFTER_MS } from "./keys.ts";
 import type { KeyMaker, LogObject } from "./keys.ts";
 import { writeManifest } from "./manifest.ts";
@@ -18,10 +22,11 @@ import { chooseMerges, mergeLog } from "./merge-log.ts";
 import { ObjectGoneError } from "./object-errors.ts";
 import type { WrittenObject } from "./object-writer.ts";
 import type { ObjectStore } from "./object-store/object-store.ts";
+import { WaitingStore } from "./object-store/waiting-store.ts";
+import { removeUnusedPieces } from "./pieces.ts";
 import { applyRetention } from "./retention.ts";
 import { writeBase } from "./write-base.ts";
 
-const TURN_MS = 2 * 60_000;
 /**
  * The first retry delay, doubled after each failure. Higher: objects are rarely merged on an unreliable object store.
  */
@@ -32,6 +37,8 @@ const IDLE_TURN_MS = 6 * 3_600_000;
 const ENDED_KEPT_MS = 90 * 24 * 3_600_000;
 /** A peer that has written within this time is a candidate for doing the maintenance. */
 const PRESENT_MS = 10 * 60_000;
+/** How far back a sweep looks for the pieces of interrupted bases. Higher: it reads more bases. */
+const SWEPT_PIECES_MS = 7 * 24 * 3_600_000;
 
 /** How long merged objects are kept, so that a concurrent listing sees either them or their replacement. */
 const REPLACED_KEPT_MS = 5 * 60_000;
@@ -46,6 +53,9 @@ export interface MaintenanceParts {
   readonly keepMs: number | undefined;
   /** The peer's history window, for which bases keep deleted content. Without it, they keep all of it. */
   readonly historyMs?: number | undefined;
+  /** The guard of this peer's other uploads and its erasures. */
+  readonly guard?: ErasureGuard;
+  readonly turnMs?: number;
   readonly written: (object: WrittenObject) => void;
   /** Returns ms since the Unix epoch. */
   readonly now: () => number;
@@ -57,18 +67,26 @@ export class Maintenance {
   readonly #parts: MaintenanceParts;
   /** Objects that have been merged and await deletion, with the time of the merge. */
   readonly #replaced = new Map<string, number>();
+  readonly #guard: ErasureGuard;
+  /** Since when this peer has left every round to others. */
+  #deferredSinceMs: number | undefined;
+  /** Undefined if a round may have been interrupted since the last sweep, here or at another peer. */
+  #sweptMs: number | undefined;
 
   constructor(parts: MaintenanceParts) {
     this.#parts = parts;
+    this.#guard = parts.guard ?? new ErasureGuard(parts.storage, { now: parts.now });
   }
 
   /**
-   * Runs until the signal aborts. Calls `ended` after each round, with the error if it failed. Failed work is retried.
+   * Runs until the signal aborts. Calls `report` after each round, with the error if it failed, and while a round waits for
+   * the store. Failed work is retried.
    */
-  async run(signal: AbortSignal, ended: (error?: unknown) => void): Promise<void> {
+  async run(signal: AbortSignal, report: (error?: unknown) => void): Promise<void> {
+    const { turnMs = DEFAULT_DELAYS.archive.maintenanceMs } = this.#parts;
     let [due, idleMs, failures] = [0, 0, 0];
     while (!signal.aborted) {
-      const pauseMs = failures === 0 ? TURN_MS : Math.min(TURN_MS, RETRY_MS * 2 ** (failures - 1));
+      const pauseMs = failures === 0 ? turnMs : Math.min(turnMs, RETRY_MS * 2 ** (failures - 1));
       await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
       // New objects become old enough to merge two turns later.
       if (this.#parts.hasChanged()) due = 3;
@@ -78,13 +96,15 @@ export class Maintenance {
       due = Math.max(0, due - 1);
       idleMs = 0;
       try {
-        await rounds.run(() => this.turn(signal), signal);
+        const storage = new WaitingStore(this.#parts.storage, { onWaiting: report });
+        await rounds.run(() => this.turn(signal, storage), signal);
         failures = 0;
-        ended();
+        report();
       } catch (error) {
         failures++;
+        this.#sweptMs = undefined;
         // A vanished object means that another peer did the same work first.
-        if (!signal.aborted && !(error instanceof ObjectGoneError)) ended(error);
+        if (!signal.aborted && !(error instanceof ObjectGoneError)) report(error);
       }
     }
   }
@@ -93,11 +113,12 @@ export class Maintenance {
    * Does one round of maintenance. Errors: those of the object store, and ObjectGoneError if another peer is doing the
    * same.
    */
-  async turn(signal: AbortSignal): Promise<void> {
-    const { storage, keys, keepMs, now } = this.#parts;
-    await this.#removeReplaced(signal);
+  async turn(signal: AbortSignal, storage: ObjectStore = this.#parts.storage): Promise<void> {
+    const { keys, keepMs, now } = this.#parts;
+    await this.#removeReplaced(storage, signal);
+    const job = this.#guard.begin(storage);
     const contents = await listContents(storage, signal);
-    if (!this.#isOurs(contents)) return;
+    if (!this.#takesTurn(contents)) return;
     const current = { ...contents, log: contents.log.filter(({ key }) => !this.#replaced.has(key)) };
     const sources = await sourcesAt(storage, current, Infinity, signal);
     // Use a new reader each time, because its cache could bring back content that has been erased since.
@@ -106,13 +127,24 @@ export class Maintenance {
       // A peer may have marked the archive and uploaded its first object while the first listing was under way.
       const deletions = this.#deletionWindow(await listAbout(storage, signal));
       const endedSinceMs = now() - (keepMs ?? ENDED_KEPT_MS);
-      const base = await writeBase(reader, keys, current, sources, signal, { endedSinceMs, deletions });
-      await writeManifest(storage, keys, { objects: [base] }, signal);
+      const base = await writeBase(reader, keys, current, sources, signal, { endedSinceMs, deletions }, job);
+      if (base !== undefined) await writeManifest(storage, keys, { objects: [base] }, signal);
     } else {
       const settled = sources.log.filter(({ writtenMs }) => writtenMs < now() - MERGED_AFTER_MS);
-      for (const objects of chooseMerges(settled)) await this.#merge(reader, objects, signal);
+      for (const objects of chooseMerges(settled)) await this.#merge(reader, job, objects, signal);
     }
     if (keepMs !== undefined) await applyRetention(storage, keys, contents, { nowMs: now(), keepMs }, signal);
+    if (this.#sweptMs === undefined || Math.abs(now() - this.#sweptMs) >= IDLE_TURN_MS)
+      await this.#sweep(storage, contents, signal);
+  }
+
+  /** Removes what interrupted work has left behind: erased content that arrived late, and pieces without a base. */
+  async #sweep(storage: ObjectStore, { bases }: Contents, signal: AbortSignal): Promise<void> {
+    const nowMs = this.#parts.now();
+    await eraseNoted(storage, this.#guard, nowMs, signal);
+    const removal = { nowMs, writtenSinceMs: nowMs - SWEPT_PIECES_MS, expired: new Set<string>() };
+    if (bases.length > 0) await removeUnusedPieces(storage, removal, signal);
+    this.#sweptMs = nowMs;
   }
 
   #deletionWindow({ keepsDeleted }: Pick<Contents, "keepsDeleted">): DeletionWindow | undefined {
@@ -123,34 +155,48 @@ export class Maintenance {
   }
 
   /** The manifest comes before any deletion; otherwise the merged objects would look lost. */
-  async #merge(reader: ArchiveReader, small: readonly LogObject[], signal: AbortSignal): Promise<void> {
-    const { storage, keys, written, now } = this.#parts;
+  async #merge(
+    reader: ArchiveReader,
+    job: GuardedJob,
+    small: readonly LogObject[],
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { keys, written, now } = this.#parts;
     const objects: string[] = [];
     const onWritten = (object: WrittenObject): void => {
       objects.push(object.key);
       written(object);
     };
-    await mergeLog(reader, keys, small, onWritten, signal);
+    await mergeLog(reader, keys, small, onWritten, signal, job);
     const retired = small.map(({ key }) => key);
-    await writeManifest(storage, keys, { objects, retired }, signal);
+    await writeManifest(reader.storage, keys, { objects, retired }, signal);
     for (const key of retired) this.#replaced.set(key, now());
   }
 
-  async #removeReplaced(signal: AbortSignal): Promise<void> {
+  async #removeReplaced(storage: ObjectStore, signal: AbortSignal): Promise<void> {
     const due = [...this.#replaced].filter(([, sinceMs]) => sinceMs <= this.#parts.now() - REPLACED_KEPT_MS);
     const keys = due.map(([key]) => key);
     if (keys.length === 0) return;
-    await this.#parts.storage.remove(keys, signal);
+    await storage.remove(keys, signal);
     for (const key of keys) this.#replaced.delete(key);
   }
 
   /**
-   * Among the peers that wrote recently, the one with the smallest id does the maintenance. Once retention has removed
-   * the whole log, any peer of its cluster does, because the bases may still have deleted content to drop.
+   * Among the peers that wrote recently, the one with the smallest id does the maintenance. If none did, any peer of the
+   * cluster does. That choice can keep falling on peers that have gone, so no peer defers for longer than an idle interval.
    */
-  #isOurs({ log, clusterId }: Contents): boolean {
-    const present = log.filter(({ writtenMs }) => writtenMs > this.#parts.now() - PRESENT_MS);
-    const [first] = (present.length === 0 ? log : present).map(({ peer }) => peer).sort();
-    return first === undefined ? clusterId === this.#parts.clusterId : first === this.#parts.keys.peer;
+  #takesTurn({ log, clusterId }: Contents): boolean {
+    const { keys, now } = this.#parts;
+    const present = log.filter(({ writtenMs }) => writtenMs > now() - PRESENT_MS);
+    const [first] = present.map(({ peer }) => peer).sort();
+    const isMember = clusterId === this.#parts.clusterId || log.some(({ peer }) => peer === keys.peer);
+    const isOverdue = now() - (this.#deferredSinceMs ?? Infinity) >= IDLE_TURN_MS;
+    if (isMember && (first === undefined || first === keys.peer || isOverdue)) {
+      this.#deferredSinceMs = undefined;
+      return true;
+    }
+    this.#deferredSinceMs ??= now();
+    this.#sweptMs = undefined;
+    return false;
   }
 }

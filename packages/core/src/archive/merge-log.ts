@@ -6,6 +6,8 @@ import { mergeUpdates } from "@yarrow/replica";
 import type { ArchiveReader } from "./archive-reader.ts";
 import { compareRows, digestOf } from "./archive-row.ts";
 import type { ArchiveRow } from "./archive-row.ts";
+import { ErasureGuard } from "./erasure-guard.ts";
+import type { GuardedJob } from "./erasure-guard.ts";
 import type { KeyMaker, LogObject } from "./keys.ts";
 import { ObjectWriter } from "./object-writer.ts";
 import type { WrittenObject } from "./object-writer.ts";
@@ -45,8 +47,9 @@ export async function mergeLog(
   objects: readonly LogObject[],
   written: (object: WrittenObject) => void,
   signal: AbortSignal,
+  job: GuardedJob = new ErasureGuard(reader.storage).begin(),
 ): Promise<void> {
-  const writer = new ObjectWriter(reader.storage, (rows, isFull) => keys.log(rows, isFull), written);
+  const writer = new ObjectWriter(job, (rows, isFull) => keys.log(rows, isFull), written);
   const runs = objects.map((object) => [object]);
   for await (const documents of readUnion(reader, runs, ALL_KEYS, PART_BYTES)) {
     for (const { rows } of documents) await writer.add(joinSeconds(rows), signal);

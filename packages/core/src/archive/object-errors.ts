@@ -11,6 +11,9 @@ export class ObjectGoneError extends YarrowError {
   }
 }
 
+/** An erasure has rewritten an object during a read. It has the same number of rows, in the same order. */
+export class ObjectRewrittenError extends ObjectGoneError {}
+
 /** An object's bytes differ from what was written. */
 export class DamagedObjectError extends YarrowError {
   readonly key: string;

@@ -1,7 +1,7 @@
 /** Writes a sorted stream of rows into objects of bounded size. */
-import { encodeObject, sizeOf } from "./archive-object.ts";
+import { sizeOf } from "./archive-object.ts";
 import type { ArchiveRow } from "./archive-row.ts";
-import type { ObjectStore } from "./object-store/object-store.ts";
+import type { GuardedJob } from "./erasure-guard.ts";
 
 /** The uncompressed size of one object, which the writer holds in memory. Lower: more objects and more requests. */
 export const BATCH_BYTES = 8 * 1024 * 1024;
@@ -13,18 +13,18 @@ export interface WrittenObject {
 }
 
 export class ObjectWriter {
-  readonly #storage: ObjectStore;
+  readonly #job: GuardedJob;
   readonly #name: (rows: readonly ArchiveRow[], isFull: boolean) => string;
   readonly #written: (object: WrittenObject) => void;
   #rows: ArchiveRow[] = [];
   #bytes = 0;
 
   constructor(
-    storage: ObjectStore,
+    job: GuardedJob,
     name: (rows: readonly ArchiveRow[], isFull: boolean) => string,
     written: (object: WrittenObject) => void = () => undefined,
   ) {
-    this.#storage = storage;
+    this.#job = job;
     this.#name = name;
     this.#written = written;
   }
@@ -41,11 +41,10 @@ export class ObjectWriter {
   async flush(signal: AbortSignal): Promise<void> {
     const rows = this.#rows;
     if (rows.length === 0) return;
-    const bytes = encodeObject(rows);
     const key = this.#name(rows, this.#bytes >= BATCH_BYTES);
-    await this.#storage.put(key, bytes, signal);
+    const bytes = await this.#job.put(key, rows, signal);
     this.#rows = [];
     this.#bytes = 0;
-    this.#written({ key, bytes: bytes.length, rows });
+    this.#written({ key, bytes, rows });
   }
 }

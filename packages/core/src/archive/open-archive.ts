@@ -1,12 +1,14 @@
 /** Opens an existing archive for reading: its object store and a listing of its contents. */
 import { YarrowError } from "@yarrow/protocol";
 import type { ClusterId } from "@yarrow/protocol";
+import type { Report } from "../backup/progress.ts";
 import { SPACES_FOLDER, SPACES_LISTED_MAX, spaceNameProblem, UNLISTED } from "../scopes/space-name.ts";
 import { listContents } from "./contents.ts";
 import type { Contents } from "./contents.ts";
 import { readManifests } from "./manifest.ts";
 import { openObjectStore } from "./object-store/open-object-store.ts";
 import type { ObjectStore } from "./object-store/object-store.ts";
+import { WaitingStore } from "./object-store/waiting-store.ts";
 
 export interface OpenedArchive {
   readonly storage: ObjectStore;
@@ -50,9 +52,16 @@ export async function probeArchive({ url, timeoutMs }: ProbeArchive): Promise<Pr
   return { url: storage.url, clusterId, hasData: contents.log.length + contents.bases.length > 0 };
 }
 
-/** Errors: YARROW_RESTORE_REFUSED if there is no archive, and those of {@link listContents}. */
-export async function openArchive(url: string): Promise<OpenedArchive> {
-  const storage = await openObjectStore(url);
+/**
+ * With `report`, the job waits out outages of the store after its first answer. Errors: YARROW_RESTORE_REFUSED if there is
+ * no archive, and those of {@link listContents}.
+ */
+export async function openArchive(url: string, report?: Report): Promise<OpenedArchive> {
+  const direct = await openObjectStore(url);
+  const storage =
+    report === undefined
+      ? direct
+      : new WaitingStore(direct, { onWaiting: (error) => report.waiting(error?.message), signal: report.signal() });
   const archive = await findArchive(storage);
   if (archive !== undefined) return archive;
   const spaces = await archivedSpaces(storage);

@@ -3,17 +3,11 @@
  * everything that base does not include, so every later time can still be restored. Two peers that run it at once
  * delete the same objects.
  */
-import { readBase, sourcesAt } from "./contents.ts";
+import { sourcesAt } from "./contents.ts";
 import type { Contents } from "./contents.ts";
-import { readPieceKey } from "./keys.ts";
 import type { KeyMaker } from "./keys.ts";
 import type { ObjectStore } from "./object-store/object-store.ts";
-
-/**
- * The minimum age of an unreferenced piece before it is deleted. A younger one may belong to a base that is being
- * written.
- */
-const PIECE_KEPT_MS = 24 * 3_600_000;
+import { PIECE_KEPT_MS, removeUnusedPieces } from "./pieces.ts";
 
 /** Returns the number of objects deleted. */
 export async function applyRetention(
@@ -35,29 +29,8 @@ export async function applyRetention(
   await storage.put(keys.since(sinceMs), Buffer.from("\n"), signal);
   const before = contents.since.filter((since) => since.ms < sinceMs).map(({ key }) => key);
   await storage.remove(before, signal);
-  const removed = new Set(old);
-  const left = { bases: contents.bases.filter(({ key }) => !removed.has(key)), log: [] };
   // The pieces go first, so that the next turn repeats an interrupted removal.
-  const pieces = await removePieces(storage, left, nowMs - PIECE_KEPT_MS, signal);
+  const pieces = await removeUnusedPieces(storage, { nowMs, writtenSinceMs: 0, expired: new Set(old) }, signal);
   await storage.remove(old, signal);
   return old.length + before.length + pieces;
-}
-
-async function removePieces(
-  storage: ObjectStore,
-  { bases }: Pick<Contents, "bases">,
-  writtenBeforeMs: number,
-  signal: AbortSignal,
-): Promise<number> {
-  const named = new Set<string>();
-  for (const { key } of bases) {
-    for (const piece of (await readBase(storage, key, signal)).pieces) named.add(piece.key);
-  }
-  const unused: string[] = [];
-  for await (const { key } of storage.list("piece/", undefined, signal)) {
-    const writtenMs = readPieceKey(key);
-    if (writtenMs !== undefined && writtenMs < writtenBeforeMs && !named.has(key)) unused.push(key);
-  }
-  await storage.remove(unused, signal);
-  return unused.length;
 }

@@ -25,7 +25,8 @@ export interface VerifiedArchive {
 
 /** Errors: YARROW_RESTORE_REFUSED if there is no archive, and those of the object store. */
 export async function verifyArchive({ url }: VerifyArchive, report: Report): Promise<VerifiedArchive> {
-  const { storage, contents } = await openArchive(url);
+  report.begin("rows");
+  const { storage, contents } = await openArchive(url, report);
   const bad = new Map(missingMarkers(contents));
   const reader = new ArchiveReader(storage);
   const objects = new Map<string, Pick<Piece, "key" | "bytes">>(contents.log.map((object) => [object.key, object]));
@@ -35,7 +36,6 @@ export async function verifyArchive({ url }: VerifyArchive, report: Report): Pro
     });
   }
   let [done, bytes, rows] = [0, 0, 0];
-  report.begin("rows");
   for (const object of objects.values()) {
     report.at(done++, objects.size);
     await attempt(bad, async () => {

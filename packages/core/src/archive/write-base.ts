@@ -4,16 +4,22 @@ import type { ArchiveReader, KeyRange } from "./archive-reader.ts";
 import { readBaseDocuments } from "./base-rows.ts";
 import type { BaseRules } from "./base-rows.ts";
 import { hasAgedDeletions } from "./base-schedule.ts";
-import { encodeBase } from "./contents.ts";
+import { encodeBase, listBases, listKeys } from "./contents.ts";
 import type { Base, Contents, Piece, Run, Sources } from "./contents.ts";
+import { ErasureGuard } from "./erasure-guard.ts";
+import type { GuardedJob } from "./erasure-guard.ts";
 import type { KeyMaker } from "./keys.ts";
+import type { ObjectStore } from "./object-store/object-store.ts";
 import { ObjectWriter } from "./object-writer.ts";
 import { keyBefore } from "./read-archive.ts";
 import { ALL_KEYS, PART_BYTES, readUnion } from "./union.ts";
 
 const KEEP_EVERYTHING: BaseRules = { endedSinceMs: 0, deletions: undefined };
 
-/** `sources` must be the latest state of `contents`. Resolves to the key of the new base. */
+/**
+ * `sources` must be the latest state of `contents`. Resolves to the key of the new base, or to undefined if it was given up
+ * because retention has removed pieces that it needs, or may be about to.
+ */
 export async function writeBase(
   reader: ArchiveReader,
   keys: KeyMaker,
@@ -21,11 +27,23 @@ export async function writeBase(
   sources: Sources,
   signal: AbortSignal,
   rules: BaseRules = KEEP_EVERYTHING,
-): Promise<string> {
+  job: GuardedJob = new ErasureGuard(reader.storage).begin(),
+): Promise<string | undefined> {
+  const { storage } = reader;
   const pieces: CountedPiece[] = [];
+  const written: string[] = [];
   for (const part of await partsOf(reader, sources, rules)) {
-    if ("piece" in part) pieces.push(part.piece);
-    else pieces.push(...(await writePieces(reader, keys, { ...part, runs: sources.runs }, rules, signal)));
+    if ("piece" in part) {
+      pieces.push(part.piece);
+      continue;
+    }
+    const added = await writePieces({ reader, keys, job }, { ...part, runs: sources.runs }, rules, signal);
+    pieces.push(...added);
+    written.push(...added.map(({ key }) => key));
+  }
+  if (job.isSlow() && ((await isOvertaken(storage, contents, signal)) || (await lacksAny(storage, pieces, signal)))) {
+    await storage.remove(written, signal);
+    return undefined;
   }
   const there = new Set([...contents.bases, ...contents.log].map(({ key }) => key));
   const held = (list: (base: Base) => readonly string[]): string[] =>
@@ -38,13 +56,26 @@ export async function writeBase(
   };
   const newest = [...sources.log, ...contents.bases].reduce((most, { newestMs }) => Math.max(most, newestMs), 0);
   const key = keys.base(newest);
-  await reader.storage.put(key, encodeBase(base), signal);
-  return key;
+  await storage.put(key, encodeBase(base), signal);
+  // That upload may have stalled too. A base without its pieces would hide the log objects that it lists.
+  if (!job.isSlow() || !(await lacksAny(storage, pieces, signal))) return key;
+  await storage.remove([key], signal);
+  return undefined;
+}
+
+/** Once another base is finished, retention may remove the previous one and the pieces that this one reuses. */
+async function isOvertaken(storage: ObjectStore, { bases }: Contents, signal: AbortSignal): Promise<boolean> {
+  const known = new Set(bases.map(({ key }) => key));
+  return (await listBases(storage, signal)).some(({ key }) => !known.has(key));
+}
+
+async function lacksAny(storage: ObjectStore, pieces: Run, signal: AbortSignal): Promise<boolean> {
+  const listed = new Set(await listKeys(storage, "piece/", signal));
+  return pieces.some(({ key }) => !listed.has(key));
 }
 
 async function writePieces(
-  reader: ArchiveReader,
-  keys: KeyMaker,
+  { reader, keys, job }: { readonly reader: ArchiveReader; readonly keys: KeyMaker; readonly job: GuardedJob },
   { runs, range }: { readonly runs: readonly Run[]; readonly range: KeyRange },
   rules: BaseRules,
   signal: AbortSignal,
@@ -53,7 +84,7 @@ async function writePieces(
   const empty = { documents: 0, hasEnded: false, recentMs: Infinity };
   let next = empty;
   const writer = new ObjectWriter(
-    reader.storage,
+    job,
     () => keys.piece(),
     ({ key, bytes, rows }) => {
       const { documents, hasEnded, recentMs } = next;

@@ -1,4 +1,5 @@
 /** Progress reporting, cancellation and throttling for jobs in the backup thread. */
+import { setMaxListeners } from "node:events";
 import { YarrowError } from "@yarrow/protocol";
 import type { BackupProgress } from "../api/backup.ts";
 import { performance } from "../base/time/performance.ts";
@@ -12,6 +13,7 @@ export class Report {
   readonly #stop: Int32Array<SharedArrayBuffer>;
   #stage: BackupProgress["stage"] = "copy";
   #sentAt = -Infinity;
+  #sent = { done: 0, total: 0 };
 
   constructor(send: (progress: BackupProgress) => void, stop: Int32Array<SharedArrayBuffer>) {
     this.#send = send;
@@ -25,15 +27,34 @@ export class Report {
 
   /** Reports progress. Throws if the job has been cancelled. */
   at(done: number, total: number): void {
-    if (Atomics.load(this.#stop, 0) !== 0) throw new YarrowError("YARROW_BACKUP_FAILED", "the operation was cancelled");
+    if (Atomics.load(this.#stop, 0) !== 0) throw cancelled();
     const now = performance.now();
     if (now - this.#sentAt < REPORT_INTERVAL_MS && done < total) return;
     this.#sentAt = now;
+    this.#sent = { done, total };
     this.#send({ stage: this.#stage, done, total });
+  }
+
+  /** Reports why the job has begun to wait for an archive's store, or without a reason that it continues. */
+  waiting(reason: string | undefined): void {
+    this.#send({ stage: this.#stage, ...this.#sent, ...(reason === undefined ? {} : { waiting: reason }) });
+  }
+
+  /** Returns a signal that aborts when the job is cancelled, for waits in which it reports no progress. */
+  signal(): AbortSignal {
+    const controller = new AbortController();
+    setMaxListeners(0, controller.signal);
+    const { value } = Atomics.waitAsync(this.#stop, 0, 0);
+    void Promise.resolve(value).then(() => controller.abort(cancelled()));
+    return controller.signal;
   }
 
   /** Sleeps, and wakes early if the job is cancelled. */
   pause(ms: number): void {
     if (ms > 0) Atomics.wait(this.#stop, 0, 0, ms);
   }
+}
+
+function cancelled(): YarrowError {
+  return new YarrowError("YARROW_BACKUP_FAILED", "the operation was cancelled");
 }

@@ -9,9 +9,14 @@ export async function write(peer: Peer, name: string, text: string): Promise<voi
   await note.saved();
 }
 
-/** A turn of both lanes, side by side; whether there is more to do. */
+/** A turn of every lane that uploads; whether there is more to do. */
 export async function turn(archiver: Archiver, signal: AbortSignal): Promise<boolean> {
-  const turns = [archiver.turn("own", signal), archiver.turn("rest", signal)];
+  const rest = async () => {
+    const more = [];
+    for (const lane of ["rest", "backfill", "erasure"]) more.push(await archiver.turn(lane, signal));
+    return more.includes(true);
+  };
+  const turns = [archiver.turn("own", signal), rest()];
   await Promise.allSettled(turns);
   return (await Promise.all(turns)).includes(true);
 }

@@ -24,4 +24,11 @@ export interface ObjectStore {
   ): AsyncIterable<{ readonly key: string; readonly bytes: number }>;
   /** Deletes objects, ignoring those that do not exist. */
   remove(keys: readonly string[], signal?: AbortSignal): Promise<void>;
+  /** Deletes what interrupted uploads have left outside any object. Absent if they leave nothing. */
+  removeLeftovers?(signal?: AbortSignal): Promise<void>;
+  /** Describes an outage that pending calls are still waiting out. Absent if every call fails promptly. */
+  silence?(): string | undefined;
 }
+
+/** The cause of a failed read if the store delivered an object that does not match its checksum. */
+export class ChecksumError extends Error {}

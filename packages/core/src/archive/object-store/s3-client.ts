@@ -2,7 +2,7 @@
  * An S3 client for one bucket: signs requests (SigV4), and retries them with timeouts and backoff.
  *
  * Invariants
- * 1. Every request ends. Attempts are limited, and each has a timeout that grows with its size.
+ * 1. Every request ends. Attempts are limited, and `line.ts` ends each one that does not move.
  * 2. A response is returned only if it has the announced length. Otherwise the request is retried.
  * 3. Corrections from the store, to the bucket's region and to the clock, apply to all later requests.
  * 4. Memory holds only the request body and at most `bytesMax` of the response.
@@ -15,6 +15,8 @@ import { defaultAuthorities } from "../../base/network/trusted-authorities.ts";
 import type { TrustedRequest } from "../../base/network/trusted-authorities.ts";
 import { unlessAborted } from "../../base/concurrency/unless-aborted.ts";
 import type { Credentials, CredentialSource } from "./credentials.ts";
+import { lineTo } from "./line.ts";
+import type { Attempt, Line } from "./line.ts";
 import { urlOf } from "./s3-address.ts";
 import type { S3Address } from "./s3-address.ts";
 import { readS3Failure, REFUSED_CREDENTIALS } from "./s3-response.ts";
@@ -36,12 +38,13 @@ export interface RetryPolicy {
 export const RETRY_POLICY: RetryPolicy = { tries: 5, pauseMs: 100, answerMs: 3_000 };
 /** The upper limit for the doubled timeout. */
 const ANSWER_MS_MAX = 60_000;
-/** An attempt gets one more second for each multiple of this size. Higher: requests on slow connections time out. */
-const BYTES_PER_SECOND_MIN = 256 * 1024;
 /** If Retry-After asks for longer than this, the request fails and the caller retries later. */
 const RETRY_AFTER_MS_MAX = 20_000;
 /** The size limit of an error response. */
 const ERROR_BYTES_MAX = 64 * 1024;
+
+/** A probe asks for this object. It does not exist, and any answer will do. */
+const PROBED_KEY = "probe";
 
 /** A rejected request is signed again with the store's time if the clocks differ by more than this. */
 const CLOCK_SKEW_MS = 60_000;
@@ -53,6 +56,8 @@ export interface S3Request {
   readonly query?: Readonly<Record<string, string>>;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: { readonly bytes: Uint8Array; readonly sha256: string };
+  /** The expected size of a download. A request with neither this nor a body begins at once. */
+  readonly expectedBytes?: number;
   /** The size limit of the response. */
   readonly bytesMax: number;
   /** Selects the non-2xx responses that count as results instead of failures. */
@@ -76,9 +81,11 @@ export class S3Client {
   readonly address: S3Address;
   readonly #credentials: CredentialSource;
   readonly #retryPolicy: RetryPolicy;
+  readonly #line: Line;
   #region: string;
   #clockOffsetMs = 0;
   #wasServed = false;
+  #pendingRequests = 0;
   /** The current base timeout. */
   #answerMs: number;
 
@@ -88,10 +95,31 @@ export class S3Client {
     this.#retryPolicy = retryPolicy;
     this.#region = address.region;
     this.#answerMs = retryPolicy.answerMs;
+    this.#line = lineTo(this.#host(), retryPolicy.answerMs);
+  }
+
+  /** See `ObjectStore.silence`. */
+  silence(): string | undefined {
+    if (this.#pendingRequests === 0 || !this.#line.isSilent) return undefined;
+    return `${this.address.url}: ${this.#host()} does not answer: requests have timed out`;
   }
 
   /** Errors: YARROW_ARCHIVE_REFUSED, YARROW_ARCHIVE_UNREACHABLE, YARROW_CONFIG_INVALID, and the reason of the signal. */
   async send(request: S3Request): Promise<S3Answer> {
+    const { body, expectedBytes, signal } = request;
+    const transfer = (): Promise<S3Answer> => this.#sendWithRetries(request);
+    this.#pendingRequests++;
+    try {
+      if (body !== undefined) return await this.#line.admit("up", body.bytes.length, transfer, signal);
+      return await (expectedBytes === undefined
+        ? transfer()
+        : this.#line.admit("down", expectedBytes, transfer, signal));
+    } finally {
+      this.#pendingRequests--;
+    }
+  }
+
+  async #sendWithRetries(request: S3Request): Promise<S3Answer> {
     const { tries, pauseMs } = this.#retryPolicy;
     for (let tried = 1; ; tried++) {
       request.signal?.throwIfAborted();
@@ -99,7 +127,7 @@ export class S3Client {
       const lookup = this.#credentials.get();
       const credentials = await (request.signal === undefined ? lookup : unlessAborted(lookup, request.signal));
       const signing = { credentials, region: this.#region, clockOffsetMs: this.#clockOffsetMs };
-      const outcome = await this.#try(request, signing);
+      const outcome = await this.#try(request, signing, tried === 1);
       if ("bytes" in outcome) {
         this.#wasServed = true;
         return outcome;
@@ -140,14 +168,18 @@ export class S3Client {
     return REFUSED_CREDENTIALS.has(code) && this.#credentials.renew(used.credentials);
   }
 
-  async #try(request: S3Request, signing: Signing): Promise<S3Answer | Failure> {
-    const { signal, bytesMax, accepts, check } = request;
+  async #try(request: S3Request, signing: Signing, isFirst: boolean): Promise<S3Answer | Failure> {
+    const { signal, body, bytesMax, accepts, check } = request;
     const late = new AbortController();
     const timeMs = this.#answerMs;
-    const end = (bytes: number): NodeJS.Timeout =>
-      setTimeout(() => late.abort(), timeMs + (bytes / BYTES_PER_SECOND_MIN) * 1_000);
     const startedAt = performance.now();
-    let timer = end(request.body?.bytes.length ?? 0);
+    let probes: AbortController | undefined;
+    const probe = (): void => {
+      probes ??= new AbortController();
+      void this.#probe(signing, probes.signal);
+    };
+    const upload = body && { bytes: body.bytes.length, probe };
+    const attempt = this.#line.begin({ answerMs: timeMs, isFirst, upload, onLate: () => late.abort() });
     const release = abortWith(late, signal);
     try {
       const { url, init } = await this.#sign(request, signing);
@@ -156,15 +188,16 @@ export class S3Client {
         signal: late.signal,
       });
       const { status, headers, ok } = response;
-      clearTimeout(timer);
-      if (performance.now() - startedAt < this.#retryPolicy.answerMs / 2) this.#answerMs = this.#retryPolicy.answerMs;
-      timer = end(Number(headers.get("content-length") ?? bytesMax));
+      const tookMs = performance.now() - startedAt;
+      if (tookMs < this.#retryPolicy.answerMs / 2) this.#answerMs = this.#retryPolicy.answerMs;
+      attempt.answered(Number(headers.get("content-length") ?? bytesMax));
       if (ok) {
-        const answer = { status, headers, bytes: await readBody(response, bytesMax) };
+        this.#line.uploaded(upload?.bytes ?? 0, tookMs);
+        const answer = { status, headers, bytes: await readBody(response, bytesMax, attempt) };
         await check?.(answer);
         return answer;
       }
-      const bytes = await readBody(response, ERROR_BYTES_MAX);
+      const bytes = await readBody(response, ERROR_BYTES_MAX, attempt);
       const failure = readS3Failure(status, headers, new TextDecoder().decode(bytes));
       if (accepts?.(status, failure.code) === true) return { status, headers, bytes };
       const dateMs = Date.parse(headers.get("date") ?? "");
@@ -183,7 +216,18 @@ export class S3Client {
       return { failure, cause, retryAfterMs: 0, lateAfterMs, dateMs: Number.NaN };
     } finally {
       release();
-      clearTimeout(timer);
+      attempt.end();
+      probes?.abort();
+    }
+  }
+
+  /** The line sees whether an answer comes, so the outcome is of no further use. */
+  async #probe(signing: Signing, signal: AbortSignal): Promise<void> {
+    const object = this.address.prefix + PROBED_KEY;
+    try {
+      await this.#try({ method: "GET", object, bytesMax: ERROR_BYTES_MAX, failure: "", signal }, signing, true);
+    } catch (error) {
+      if (!signal.aborted) throw error;
     }
   }
 
@@ -236,13 +280,14 @@ interface Signing {
 }
 
 /** Throws if the body exceeds `bytesMax` or is shorter than its Content-Length. */
-async function readBody(response: Response, bytesMax: number): Promise<Uint8Array> {
+async function readBody(response: Response, bytesMax: number, attempt: Attempt): Promise<Uint8Array> {
   const announced = response.headers.get("content-length");
   const bytes = new Uint8Array(announced === null ? 0 : Math.min(Number(announced), bytesMax));
   const chunks: Uint8Array[] = [];
   let length = 0;
   const parts: AsyncIterable<Uint8Array> | Uint8Array[] = response.body ?? [];
   for await (const chunk of parts) {
+    attempt.received(chunk.length);
     if (length + chunk.length > bytesMax) throw new Error(`the response exceeds ${bytesMax} bytes`);
     if (length + chunk.length <= bytes.length) bytes.set(chunk, length);
     else chunks.push(chunk);

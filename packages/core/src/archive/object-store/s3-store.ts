@@ -8,6 +8,7 @@ import { CredentialSource } from "./credentials.ts";
 import { assertKey, isKey } from "./keys.ts";
 import { listFolders } from "./list-folders.ts";
 import type { Entry, Page, PageStart } from "./list-folders.ts";
+import { ChecksumError } from "./object-store.ts";
 import type { ObjectStore } from "./object-store.ts";
 import { readS3Address } from "./s3-address.ts";
 import { elementsOf, textOf } from "./s3-response.ts";
@@ -80,6 +81,7 @@ class S3Store implements ObjectStore {
       method: "GET",
       object: this.#prefix + key,
       ...(range === undefined ? {} : { headers: { range: `bytes=${asked}` } }),
+      expectedBytes: from < 0 ? -from : to === Infinity ? 0 : Math.max(0, to - from),
       bytesMax: OBJECT_BYTES_MAX,
       // 416 means that the range starts past the end.
       accepts: (status, code) => (status === 404 && code === "NoSuchKey") || status === 416,
@@ -112,6 +114,10 @@ class S3Store implements ObjectStore {
     for (let at = 0; at < keys.length; at += REMOVALS_MAX) {
       await Promise.all(keys.slice(at, at + REMOVALS_MAX).map((key) => this.#remove(key, signal)));
     }
+  }
+
+  silence(): string | undefined {
+    return this.#client.silence();
   }
 
   async #remove(key: string, signal: AbortSignal | undefined): Promise<void> {
@@ -194,7 +200,8 @@ async function checkObject({ status, headers, bytes }: S3Answer, from: number): 
     return;
   }
   const written = headers.get(CHECKSUM);
-  if (written !== null && written !== (await hash(bytes))) throw new Error("the object does not match its checksum");
+  if (written !== null && written !== (await hash(bytes)))
+    throw new ChecksumError("the object does not match its checksum");
 }
 
 /** Returns the start offset from Content-Range. */

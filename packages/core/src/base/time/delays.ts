@@ -20,6 +20,10 @@ export interface ArchiveDelays {
   readonly othersMs: number;
   /** The least time that other peers get to upload their own changes. */
   readonly othersYoungestMs: number;
+  /** The pause before an erasure searches the archive again. It exceeds the time that merged objects are kept. */
+  readonly erasureAgainMs: number;
+  /** The pause between two rounds of maintenance. */
+  readonly maintenanceMs: number;
 }
 
 export interface Delays {
@@ -40,7 +44,14 @@ export interface Delays {
 export const DELAYS_OPTION: unique symbol = Symbol("delays");
 
 export const DEFAULT_DELAYS: Delays = {
-  archive: { turnMs: 1_000, ownMs: 3_000, othersMs: 7_000, othersYoungestMs: 5_000 },
+  archive: {
+    turnMs: 1_000,
+    ownMs: 3_000,
+    othersMs: 7_000,
+    othersYoungestMs: 5_000,
+    erasureAgainMs: 600_000,
+    maintenanceMs: 120_000,
+  },
   deletedStateWaitMs: DELETED_STATE_WAIT_MS,
   demotionSearchMs: DEMOTION_SEARCH_MS,
   fileCheckPauseMs: 60_000,
