@@ -48,6 +48,8 @@ export interface GuardOptions {
 export interface GuardedJob {
   /** Whether so much time has passed since the job began that other peers may have overtaken it. */
   isSlow(): boolean;
+  /** Whether the job began so long ago that a note may have come and gone during one of its uploads. */
+  mayHaveMissedNotes(): boolean;
   /** Uploads sorted rows without erased content, and resolves to the object's size. Errors: those of the store. */
   put(key: string, rows: readonly ArchiveRow[], signal?: AbortSignal): Promise<number>;
 }
@@ -76,6 +78,7 @@ export class ErasureGuard {
     const isSlow = (): boolean => Math.abs(this.#now() - startedMs) >= this.#quickMs;
     return {
       isSlow,
+      mayHaveMissedNotes: () => this.#now() - startedMs >= NOTE_KEPT_MS - DAY_MS,
       put: (key, rows, signal) => {
         const upload = this.#upload({ storage, isSlow }, key, rows, signal);
         this.#uploads.set(upload, rows);

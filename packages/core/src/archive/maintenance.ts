@@ -45,6 +45,8 @@ const REPLACED_KEPT_MS = 5 * 60_000;
 
 /** The spaces of a process start together, so their rounds would coincide. Each holds several objects in memory. */
 const rounds = new Slots(4, RETRY_MS);
+/** A slow round makes way for others, and on a slow line all are slow. This bounds their memory. */
+const unfinishedRounds = new Slots(16);
 
 export interface MaintenanceParts {
   readonly storage: ObjectStore;
@@ -70,7 +72,7 @@ export class Maintenance {
   readonly #guard: ErasureGuard;
   /** Since when this peer has left every round to others. */
   #deferredSinceMs: number | undefined;
-  /** Undefined if a round may have been interrupted since the last sweep, here or at another peer. */
+  /** Undefined before the first sweep, and after a round that failed. */
   #sweptMs: number | undefined;
 
   constructor(parts: MaintenanceParts) {
@@ -97,7 +99,7 @@ export class Maintenance {
       idleMs = 0;
       try {
         const storage = new WaitingStore(this.#parts.storage, { onWaiting: report });
-        await rounds.run(() => this.turn(signal, storage), signal);
+        await unfinishedRounds.run(() => rounds.run(() => this.turn(signal, storage), signal), signal);
         failures = 0;
         report();
       } catch (error) {
@@ -168,6 +170,7 @@ export class Maintenance {
       written(object);
     };
     await mergeLog(reader, keys, small, onWritten, signal, job);
+    if (job.mayHaveMissedNotes()) return reader.storage.remove(objects, signal);
     const retired = small.map(({ key }) => key);
     await writeManifest(reader.storage, keys, { objects, retired }, signal);
     for (const key of retired) this.#replaced.set(key, now());
@@ -196,7 +199,6 @@ export class Maintenance {
       return true;
     }
     this.#deferredSinceMs ??= now();
-    this.#sweptMs = undefined;
     return false;
   }
 }

@@ -88,6 +88,72 @@ it(
   },
 );
 
+/** Holds the first upload of a log object with this text until `release` is called. */
+function holdUpload(storage: MemoryStore, text: string) {
+  const [reached, released] = [Promise.withResolvers(), Promise.withResolvers()];
+  const held = Object.assign(Object.create(storage) as MemoryStore, {
+    async put(key: string, bytes: Uint8Array, signal: AbortSignal) {
+      const one = new MemoryStore();
+      await one.put(key, bytes);
+      if ((await contentOf(one)).includes(text)) {
+        reached.resolve();
+        await unlessAborted(released.promise, signal);
+      }
+      await storage.put(key, bytes);
+    },
+  });
+  return { held, reached: reached.promise, release: released.resolve };
+}
+
+function run(folder: string, storage: ObjectStore) {
+  const reports = [];
+  const delays = { turnMs: 20, ownMs: 0, othersMs: 0, othersYoungestMs: 0 };
+  const archiver = Archiver.open({ folder, storage, keepMs: undefined, report: (one) => reports.push(one), delays })!;
+  const stop = new AbortController();
+  const running = archiver.run(stop.signal);
+  onTestFinished(async () => {
+    stop.abort();
+    await running;
+    archiver.close();
+  });
+  return reports;
+}
+
+it("[ARC28] edits of all peers and erasures do not wait for the first copy", async () => {
+  const { peer, folder } = await start();
+  await write(peer, "large", "the first copy");
+  const other = await startPeer({ cluster: "test", peers: [peer.url!] });
+  await until(() => rootsEqual([peer, other]));
+  const storage = new MemoryStore();
+  const { held, reached } = holdUpload(storage, "the first copy");
+  run(folder, held);
+  await reached;
+  await write(peer, "private", "the secret");
+  await write(other, "of another", "their edit");
+  await expect.poll(() => contentOf(storage)).toMatch(/their edit/);
+  await expect.poll(() => contentOf(storage)).toMatch(/the secret/);
+  await peer.erase("private");
+  await expect.poll(() => contentOf(storage)).not.toMatch(/the secret/);
+});
+
+it("[ARC23] an erasure is not finished while this peer is still uploading its content", async () => {
+  const { peer, folder } = await start();
+  await write(peer, "private", "the secret");
+  const storage = new MemoryStore();
+  const { held, reached, release } = holdUpload(storage, "the secret");
+  const reports = run(folder, held);
+  const isErased = () => reports.some(({ kind }) => kind === "erased");
+  await reached;
+  await peer.erase("private");
+  await until(() => [...storage.objects.keys()].some((key) => key.startsWith("erased/")));
+  await write(peer, "later", "a later edit");
+  await expect.poll(() => contentOf(storage)).toContain("a later edit");
+  expect(isErased()).toBe(false);
+  release();
+  await until(isErased);
+  expect(await contentOf(storage)).not.toContain("the secret");
+});
+
 it("[ARC13] an emptied archive location is filled again", async () => {
   const { bringAll } = await start();
   const storage = new MemoryStore();

@@ -32,3 +32,13 @@ it("[ARC7] a scan reads part of the archive, and the next one resumes after a fa
   expect(rows.filter((row) => !deduplication.has(row))).toEqual([]);
   expect(requests).toBeLessThan(rows.length * 1.5);
 });
+
+it("[ARC4] an object that is still being read is not requested again", async () => {
+  const storage = new MemoryStore();
+  const row = createRow({ name: "note", incarnation: 2, arrivedMs: Date.now() });
+  await storage.put(new KeyMaker("bbbbbbbbbbbb", "01").log([row]), encodeObject([row]));
+  const reader = new ArchiveReader(storage);
+  const deduplication = new DeduplicationIndex(reader, "aaaaaaaaaaaa");
+  await Promise.all([1, 2].map(() => deduplication.look(row.arrivedMs, new AbortController().signal)));
+  expect(reader.requests).toBe(1);
+});

@@ -1,17 +1,18 @@
 /** A peer, a bucket, and a store that fails in every way it knows. */
+import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { afterEach, expect, it, vi } from "vitest";
 import { LONG } from "@yarrow/testing/rounds";
-import { restoreArchive } from "../../src/archive/offline.ts";
+import { restoreArchive, verifyArchive } from "../../src/archive/offline.ts";
 import { showArchived } from "../../src/archive/show-archived.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { archived, write } from "./archived.ts";
-import { startS3Double } from "./object-store/s3-double.ts";
+import { refuse, startS3Double } from "./object-store/s3-double.ts";
 import { QUICK_ARCHIVE } from "../delays.ts";
 
 afterEach(() => void vi.unstubAllEnvs());
 
-it("[ARC5] a peer brings its changes to a bucket, however the store answers meanwhile", LONG, async () => {
+async function startArchiving() {
   const double = await startS3Double();
   vi.stubEnv("AWS_ACCESS_KEY_ID", "key");
   vi.stubEnv("AWS_SECRET_ACCESS_KEY", "secret");
@@ -20,6 +21,23 @@ it("[ARC5] a peer brings its changes to a bucket, however the store answers mean
   const peer = await startPeer({ cluster: "test", ...QUICK_ARCHIVE, archive: { url } });
   for (const name of ["a", "b", "c", "d"]) await write(peer, name, `text of ${name}`);
   await archived(peer);
+  return { double, url, peer };
+}
+
+/** An archive whose store fails every read of a log object, without a retry, until `double.failures` is emptied. */
+async function startOutage() {
+  const { double, url, peer } = await startArchiving();
+  await peer.close();
+  double.isLasting = true;
+  double.failures = [
+    (response, asked) =>
+      asked.url.pathname.includes("/log/") ? refuse(response, 503, "SlowDown", { "retry-after": "3600" }) : "go on",
+  ];
+  return { double, url };
+}
+
+it("[ARC5] a peer brings its changes to a bucket, however the store answers meanwhile", LONG, async () => {
+  const { double, url, peer } = await startArchiving();
   const refused = (status: number) => (response: { writeHead: (status: number) => { end: () => void } }) =>
     response.writeHead(status).end();
   double.failures.push(refused(403));
@@ -32,4 +50,27 @@ it("[ARC5] a peer brings its changes to a bucket, however the store answers mean
   await archived(peer);
   expect((await showArchived(url, "a")).roots).toMatchObject({ body: { value: "text of a" } });
   expect((await restoreArchive(url, join(temporaryFolder(), "new"))).documents.alive).toBe(5);
+});
+
+it("[ARC95] a peer reports a silent store long before it gives a large upload up", LONG, async () => {
+  const { double, peer } = await startArchiving();
+  double.isLasting = true;
+  double.failures = [() => undefined];
+  await write(peer, "large", randomBytes(2_000_000).toString("base64"));
+  await expect.poll(() => peer.status().archive.failure).toContain("does not answer");
+  double.failures = [];
+  await archived(peer);
+  await until(() => peer.status().archive.failure === undefined);
+});
+
+it("[ARC22] a verification says that it waits for the store, and can be cancelled meanwhile", LONG, async () => {
+  const { double, url } = await startOutage();
+  const cancel = new AbortController();
+  const onWaiting = (act) => (progress) => progress.waiting?.includes("503") && act();
+  const cancelled = verifyArchive(url, {
+    signal: cancel.signal,
+    onProgress: onWaiting(() => cancel.abort(new Error("enough"))),
+  });
+  await expect(cancelled).rejects.toThrow("enough");
+  expect((await verifyArchive(url, { onProgress: onWaiting(() => (double.failures = [])) })).bad).toEqual([]);
 });

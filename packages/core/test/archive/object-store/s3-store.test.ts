@@ -263,3 +263,42 @@ test("a response that is not a listing is not taken for an empty archive", async
     message: expect.stringContaining("not a bucket listing"),
   });
 });
+
+test("[ARC94] a download and an upload that take many timeouts are sent once", LONG, async () => {
+  const double = await startS3Double();
+  const storage = await openAt(double, { retryPolicy: { ...HURRY, answerMs: 200 } });
+  const large = Buffer.alloc(256 * 1024);
+  const drip = (response, from = 0) => {
+    if (from === 0) response.writeHead(200, { "content-length": large.length });
+    if (from === large.length) return void response.end();
+    response.write(large.subarray(from, from + 4_096));
+    setTimeout(drip, 40, response, from + 4_096);
+  };
+  double.isLasting = true;
+  double.failures = [
+    (response, { method, url }) => {
+      if (!url.pathname.endsWith("/large")) return "go on";
+      if (method === "GET") drip(response);
+      else setTimeout(() => response.end(), 2_500);
+    },
+  ];
+  expect(await storage.get("large")).toHaveLength(large.length);
+  await storage.put("large", large);
+  expect(double.requests.filter(({ url }) => url.pathname.endsWith("/large"))).toHaveLength(2);
+});
+
+test(
+  "[ARC95] a store that falls silent during a large upload is reported, and gets the upload when it returns",
+  LONG,
+  async () => {
+    const double = await startS3Double();
+    const storage = await openAt(double, { retryPolicy: { ...HURRY, answerMs: 200 } });
+    double.isLasting = true;
+    double.failures = [() => undefined];
+    const upload = storage.put("large", Buffer.alloc(8 * 1024 * 1024));
+    await expect.poll(() => storage.silence()).toContain("does not answer");
+    double.failures = [];
+    await upload;
+    expect(storage.silence()).toBeUndefined();
+  },
+);
