@@ -15,7 +15,7 @@ beforeEach(() => {
 });
 afterEach(() => vi.useRealTimers());
 
-function begin({ bytes = undefined, isFirst = true } = {}) {
+function begin({ bytes, isFirst = true } = {}) {
   const seen = { isLate: false, probes: 0 };
   const upload = bytes && { bytes, probe: () => seen.probes++ };
   return Object.assign(seen, line.begin({ answerMs: ANSWER_MS, isFirst, upload, onLate: () => (seen.isLate = true) }));

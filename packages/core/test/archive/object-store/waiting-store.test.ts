@@ -4,7 +4,7 @@ import { ChecksumError } from "../../../src/archive/object-store/object-store.ts
 import { WaitingStore } from "../../../src/archive/object-store/waiting-store.ts";
 import { MemoryStore } from "../memory-store.ts";
 
-const away = (cause = undefined) => new YarrowError("YARROW_ARCHIVE_UNREACHABLE", "away", { cause });
+const away = (cause) => new YarrowError("YARROW_ARCHIVE_UNREACHABLE", "away", { cause });
 
 /** Each read and each listed key takes the next of `failures`, and throws it unless it is undefined. */
 function open(failures, options = {}) {
