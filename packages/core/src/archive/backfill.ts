@@ -1,11 +1,13 @@
 /**
- * Backfill: compares each document's fingerprint with the archive to find what the archive lacks. It runs when a peer
- * first uses an archive, when rows were pruned before they were archived, and when objects have gone missing.
+ * Backfill: compares each document's fingerprint and fence with the archive to find what the archive lacks. It runs
+ * when a peer first uses an archive, when rows were pruned before they were archived, and when objects have gone
+ * missing.
  */
 import type { ClusterId, DocumentKey } from "@yarrow/protocol";
 import { assert, isAlive, lastErasure, toHex } from "@yarrow/protocol";
 import { encodeDifference, pastRecord } from "@yarrow/replica";
 import type { DocumentRow, Store } from "@yarrow/replica";
+import { fenceOf } from "../companions/records.ts";
 import { readAlive, readSmall, unlessDamaged } from "../documents/reader.ts";
 import { withSnapshot } from "../store/connections/snapshots.ts";
 import type { Walk } from "./archive-mark.ts";
@@ -24,8 +26,13 @@ const EMPTY_STATE_VECTOR = Uint8Array.of(0);
 /** The size of the sample of documents that only the archive holds. */
 export const NOT_RESTORED_MAX = 8;
 
+export interface Unarchived extends DocumentRow {
+  /** Set if the archive lacks only ids of the fence: the time under which to archive them. */
+  readonly fenceAtMs?: number;
+}
+
 export interface Step {
-  readonly unarchived: readonly DocumentRow[];
+  readonly unarchived: readonly Unarchived[];
   /** Names that were erased on this peer but whose earlier content is still in the archive. */
   readonly unerased: readonly string[];
   /** Live documents that the archive holds and this replica does not. */
@@ -61,14 +68,20 @@ export async function compareWithArchive(
   const reachesEnd = isLast && (!walk.hasWrapped || walk.start === "");
   const through = reachesEnd ? ALL_KEYS.through : last?.key;
   const found =
-    through === undefined
-      ? { unarchived: [], unerased: [], notRestored: [] }
+    through === undefined || walk.onlyFences === true
+      ? { unarchived: fencesOf(rows), unerased: [], notRestored: [] }
       : await compare(rows, clusterId, reader, { after: walk.after, through }, signal);
   const isDone = walk.hasWrapped && (isLast || rows.length < page.length);
   const next = isLast
     ? ({ ...walk, after: "", hasWrapped: true } as const)
     : { ...walk, after: last?.key ?? walk.after };
   return { ...found, next: isDone ? undefined : next, compared: rows.length };
+}
+
+/** An object holds fences in the same blocks as content, so uploading them all costs far less than comparing them. */
+function fencesOf(rows: readonly DocumentRow[]): Unarchived[] {
+  const fenced = rows.filter(({ fence }) => fence !== undefined && fence.length > 0);
+  return fenced.map((row) => ({ ...row, fenceAtMs: row.lastArrivalMs }));
 }
 
 async function compare(
@@ -80,7 +93,7 @@ async function compare(
 ): Promise<Pick<Step, "unarchived" | "unerased" | "notRestored">> {
   const notRestored: string[] = [];
   const unerased: string[] = [];
-  const unarchived = new Map(rows.map((row) => [row.name, row]));
+  const unarchived = new Map<string, Unarchived>(rows.map((row) => [row.name, row]));
   for await (const documents of readDocuments(reader, Infinity, { range, signal })) {
     for (const archived of documents) {
       const row = unarchived.get(archived.name);
@@ -95,20 +108,24 @@ async function compare(
       const folded = fold(archived, Infinity);
       if (folded?.incarnation !== row.incarnation) continue;
       const { fingerprint } = pastRecord({ parts: folded.update === undefined ? [] : [folded.update] }, clusterId);
-      if (toHex(fingerprint) === toHex(row.fingerprint)) unarchived.delete(row.name);
+      if (toHex(fingerprint) !== toHex(row.fingerprint)) continue;
+      if (fenceOf(row).isSubsetOf(folded.fence)) unarchived.delete(row.name);
+      else unarchived.set(row.name, { ...row, fenceAtMs: folded.changedMs });
     }
   }
   return { unarchived: [...unarchived.values()], unerased, notRestored };
 }
 
 /**
- * Returns a document's current state as one row. Returns undefined for a damaged document, which is archived once it is
- * repaired.
+ * Returns what the archive lacks of a document as one row. Returns undefined for a damaged document, which is archived
+ * once it is repaired.
  */
-export function readWhole(store: Store, { name }: DocumentRow): ArchiveRow | undefined {
+export function readWhole(store: Store, unarchived: Unarchived): ArchiveRow | undefined {
+  const { key, name, incarnation, fence, fenceAtMs } = unarchived;
+  if (fenceAtMs !== undefined) return fence && createRow({ key, name, incarnation, arrivedMs: fenceAtMs, fence });
   const row = store.readDocument(name);
   if (row?.fence === undefined) return undefined;
-  const header = { key: row.key, name, incarnation: row.incarnation, arrivedMs: row.lastArrivalMs, fence: row.fence };
+  const header = { key, name, incarnation: row.incarnation, arrivedMs: row.lastArrivalMs, fence: row.fence };
   const document = readAlive(store, row);
   if (document === undefined) return createRow(header);
   const update =

@@ -45,6 +45,7 @@ const ALLOWED_TABLES = new Set([
 const ALLOWED_KEYS = [
   "cluster_id",
   "clock_gap",
+  "fence_changed *",
   "keep_deleted",
   "pruned_through",
   "pruned_through_ms",

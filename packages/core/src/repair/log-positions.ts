@@ -9,6 +9,7 @@
  */
 import { randomBytes } from "node:crypto";
 import type Database from "better-sqlite3";
+import { FENCE_CHANGE_SEQUENCES } from "../store/metadata/fence-changes.ts";
 import type { TotalsRow } from "../store/tables/totals.ts";
 import type { PageSurvey } from "./page-survey.ts";
 import { SNAPSHOT_INDEX } from "./salvage-rows.ts";
@@ -64,6 +65,7 @@ export function continueSequence(database: Database.Database, totals: TotalsRow 
     `SELECT max(sequence) FROM (SELECT ${totals?.[0] ?? 0} AS sequence
        UNION ALL SELECT max(last_sequence) FROM old.record UNION ALL SELECT max(last_sequence) FROM old.held
        UNION ALL SELECT max(sequence) FROM old.place UNION ALL SELECT max(first_sequence) - 1 FROM boot
+       UNION ALL SELECT max(sequence) FROM (${FENCE_CHANGE_SEQUENCES})
        UNION ALL SELECT max(CAST(value AS INTEGER)) FROM meta
          WHERE (key GLOB '*_through' OR key GLOB 'removed_after *') AND length(value) <= 15)
      WHERE sequence < 1e15`,
@@ -104,12 +106,14 @@ function startHistoryAtHeads(database: Database.Database, survey: PageSurvey): v
       WHERE document = l.document AND incarnation = l.incarnation AND kind = 'head')`);
 }
 
-/** The first sequence after `after` that no row has. */
+/** The first sequence after `after` that neither a row nor a change of a fence has. */
 function firstGapAfter(database: Database.Database, after: number): number {
   return readNumber(
     database,
-    `SELECT sequence + 1 FROM (SELECT ${after} AS sequence UNION ALL SELECT sequence FROM update_log WHERE sequence > ${after}) l
-     WHERE NOT EXISTS (SELECT 1 FROM update_log WHERE sequence = l.sequence + 1) ORDER BY sequence LIMIT 1`,
+    `SELECT sequence + 1 FROM (SELECT ${after} AS sequence UNION ALL SELECT sequence FROM update_log WHERE sequence > ${after}
+       UNION ALL SELECT sequence FROM (${FENCE_CHANGE_SEQUENCES}) WHERE sequence > ${after}) l
+     WHERE NOT EXISTS (SELECT 1 FROM update_log WHERE sequence = l.sequence + 1)
+       AND l.sequence + 1 NOT IN (${FENCE_CHANGE_SEQUENCES}) ORDER BY sequence LIMIT 1`,
   );
 }
 

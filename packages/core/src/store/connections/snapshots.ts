@@ -4,7 +4,7 @@
  * the write-ahead log from being truncated.
  */
 import path from "node:path";
-import type { ArrivalSequence, DocumentId, DocumentRow } from "@yarrow/replica";
+import type { ArrivalRow, ArrivalSequence, DocumentId, DocumentRow } from "@yarrow/replica";
 import Database from "better-sqlite3";
 import { KEPT_CACHE_BYTES } from "../../base/limits.ts";
 import { Connection } from "./connection.ts";
@@ -12,7 +12,9 @@ import type { ConnectionOptions } from "./connection.ts";
 import { DATABASE_FILE } from "../database-file.ts";
 import { keptConnection } from "./kept-connection.ts";
 import { sharePageCache } from "./shared-page-cache.ts";
+import { FenceChanges } from "../metadata/fence-changes.ts";
 import { SqliteStore } from "../sqlite-store.ts";
+import type { SqliteStoreParts } from "../sqlite-store.ts";
 import { syncSnapshot } from "../durability/sync-file.ts";
 import { LAST_SEQUENCE } from "../tables/totals.ts";
 
@@ -20,7 +22,7 @@ import { LAST_SEQUENCE } from "../tables/totals.ts";
 const BUSY_TIMEOUT_MS = 5_000;
 
 /** `read` sees everything that was committed when it began, synced to disk, and nothing later. Do not keep the store. */
-export function withSnapshot<T>(folder: string, read: (store: SqliteStore) => T): T {
+export function withSnapshot<T>(folder: string, read: (store: SnapshotStore) => T): T {
   const open = (): SnapshotReader => new SnapshotReader(path.join(folder, DATABASE_FILE), { isLazy: true });
   const reader = keptConnection(folder, open);
   return reader === undefined || reader.isReading ? readOnce(open(), read) : reader.read(read);
@@ -38,7 +40,7 @@ export function withFileSnapshot<T>(file: string, read: (store: SqliteStore) => 
   return readOnce(new SnapshotReader(file, {}), read);
 }
 
-function readOnce<T>(reader: SnapshotReader, read: (store: SqliteStore) => T): T {
+function readOnce<T>(reader: SnapshotReader, read: (store: SnapshotStore) => T): T {
   try {
     return reader.read(read);
   } finally {
@@ -46,10 +48,21 @@ function readOnce<T>(reader: SnapshotReader, read: (store: SqliteStore) => T): T
   }
 }
 
-/** A task asks for the record of its document many times, and a snapshot always gives the same answer. */
-class SnapshotStore extends SqliteStore {
+export class SnapshotStore extends SqliteStore {
+  readonly #fenceChanges: FenceChanges;
   #latest: { readonly name: string; readonly row: DocumentRow | undefined } | undefined;
 
+  constructor(parts: SqliteStoreParts) {
+    super(parts);
+    this.#fenceChanges = new FenceChanges(parts.connection);
+  }
+
+  /** See `fence-changes.ts`. */
+  listFenceChanges(after: ArrivalSequence, limit: number): ArrivalRow[] {
+    return this.#fenceChanges.list(after, limit);
+  }
+
+  /** A task asks for the record of its document many times, and a snapshot always gives the same answer. */
   override readDocument(name: string): DocumentRow | undefined {
     if (this.#latest?.name !== name) this.#latest = { name, row: super.readDocument(name) };
     return this.#latest.row;
@@ -62,7 +75,7 @@ class SnapshotReader {
   readonly #options: ConnectionOptions;
   #readVersion: Database.Statement | undefined;
   #cacheSize: number | undefined;
-  #last: { readonly version: unknown; readonly store: SqliteStore } | undefined;
+  #last: { readonly version: unknown; readonly store: SnapshotStore } | undefined;
 
   constructor(file: string, options: ConnectionOptions) {
     this.database = new Database(file, { readonly: true, fileMustExist: true, timeout: BUSY_TIMEOUT_MS });
@@ -73,7 +86,7 @@ class SnapshotReader {
     return this.database.inTransaction;
   }
 
-  read<T>(read: (store: SqliteStore) => T): T {
+  read<T>(read: (store: SnapshotStore) => T): T {
     const { database } = this;
     database.exec("BEGIN");
     try {
@@ -99,7 +112,7 @@ class SnapshotReader {
   }
 
   /** A store keeps totals and parts of an index in memory, so it serves only until the next commit. */
-  #store(): SqliteStore {
+  #store(): SnapshotStore {
     const { database } = this;
     const version = (this.#readVersion ??= database.prepare("PRAGMA data_version").pluck()).get();
     if (this.#last !== undefined && this.#last.version === version) return this.#last.store;

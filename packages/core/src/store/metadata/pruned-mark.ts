@@ -5,6 +5,7 @@
  */
 import type { ArrivalSequence } from "@yarrow/replica";
 import type { Command, Connection } from "../connections/connection.ts";
+import { FenceChanges } from "./fence-changes.ts";
 
 const SEQUENCE_KEY = "pruned_through";
 const ARRIVED_KEY = "pruned_through_ms";
@@ -29,7 +30,10 @@ export class PrunedMark {
     connection.join({
       begun: () => (this.#before = { sequence: this.#sequence, arrivedMs: this.#arrivedMs }),
       beforeCommit: () => {
-        if (this.#sequence !== this.#before.sequence) this.#write.run(SEQUENCE_KEY, String(this.#sequence));
+        if (this.#sequence !== this.#before.sequence) {
+          this.#write.run(SEQUENCE_KEY, String(this.#sequence));
+          new FenceChanges(connection).pruneThrough(this.#sequence);
+        }
         if (this.#arrivedMs !== this.#before.arrivedMs) this.#write.run(ARRIVED_KEY, String(this.#arrivedMs));
       },
       rolledBack: () => {

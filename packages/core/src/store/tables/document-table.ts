@@ -19,6 +19,7 @@ import type { DocumentId, DocumentRow, DocumentsQuery } from "@yarrow/replica";
 import { KeyTakenError, RESERVED_PREFIX, compareNames, endOfPrefix, isReservedName } from "@yarrow/replica";
 import { checked, checksumOf, mixSeed, plain } from "../damage/checksum.ts";
 import type { Connection } from "../connections/connection.ts";
+import { FenceChanges } from "../metadata/fence-changes.ts";
 import { DocumentStatements } from "./document-statements.ts";
 import type { FencedDocument, StoredDocument } from "./document-statements.ts";
 
@@ -36,6 +37,7 @@ export interface Tallies {
 export class DocumentTable {
   readonly #connection: Connection;
   readonly #statements: DocumentStatements;
+  readonly #fenceChanges: FenceChanges;
   /** Rows that were found corrupt. The next write repairs the row and the totals. */
   readonly #unsound = new Set<DocumentId>();
   /** Rows created in this transaction and not yet inserted. */
@@ -50,6 +52,7 @@ export class DocumentTable {
   constructor(connection: Connection) {
     this.#connection = connection;
     this.#statements = new DocumentStatements(connection);
+    this.#fenceChanges = new FenceChanges(connection);
     connection.join({
       begun: () => {},
       beforeCommit: () => this.#settle(),
@@ -127,7 +130,7 @@ export class DocumentTable {
       fenceBytes,
     );
     if (changed === 0) this.#writeAll(row);
-    else if (fenceBytes > 0 && !keepsFence) this.#writeFence(row.id, row.fence);
+    else if (fenceBytes > 0 && !keepsFence && this.#writeFence(row.id, row.fence)) this.#fenceChanges.add(row);
   }
 
   list(query: DocumentsQuery): DocumentRow[] {
@@ -266,9 +269,9 @@ export class DocumentTable {
       fenceBytes,
       row.id,
     );
-    if (fenceBytes === 0) deleteFence.run(row.id);
-    else this.#writeFence(row.id, row.fence);
     const before = toRow(stored, undefined);
+    if (fenceBytes === 0) deleteFence.run(row.id);
+    else if (this.#writeFence(row.id, row.fence) && row.incarnation === before.incarnation) this.#fenceChanges.add(row);
     if (this.#unsound.delete(row.id) || !isSound(before, stored)) {
       this.#reserved = undefined;
       return this.#connection.totals.recountDocuments();
@@ -291,8 +294,9 @@ export class DocumentTable {
     if (row.quarantined) totals.add("quarantined", by);
   }
 
-  #writeFence(document: DocumentId, ids: Uint8Array): void {
-    this.#statements.writeFence.run(document, ids, checksumOf(ids, document));
+  /** Returns false if the same fence was stored already. */
+  #writeFence(document: DocumentId, ids: Uint8Array): boolean {
+    return this.#statements.writeFence.run(document, ids, checksumOf(ids, document)) > 0;
   }
 
   #rowOf(stored: FencedDocument): DocumentRow {

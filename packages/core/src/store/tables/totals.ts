@@ -93,6 +93,12 @@ export class Totals {
     return ++this.#sequence;
   }
 
+  /** Assigns a sequence that no log row will have, so that only the totals preserve it. */
+  nextSequenceWithoutRow(): ArrivalSequence {
+    this.#moved = true;
+    return this.nextSequence();
+  }
+
   /** Makes sure that this sequence is not assigned again. */
   skipThrough(sequence: ArrivalSequence): void {
     if (sequence > this.#sequence) this.#sequence = sequence;
