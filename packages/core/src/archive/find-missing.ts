@@ -16,6 +16,7 @@ import { readManifests } from "./manifest.ts";
 import type { HistoryGap, Manifests } from "./manifest.ts";
 import { ObjectGoneError } from "./object-errors.ts";
 import type { ObjectStore } from "./object-store/object-store.ts";
+import { assertRetained } from "./read-archive.ts";
 
 /** A missing object, and the times that cannot be restored without it. `untilMs` is Infinity if that includes now. */
 export interface MissingObject extends HistoryGap {
@@ -169,10 +170,22 @@ function startOf(key: string): number | undefined {
 }
 
 /**
- * Describes each loss that affects the state at `timeMs`, where Infinity is the latest state. With `documentKey`, missing
- * log objects that cannot contain that document are left out.
+ * Call it after reading the state at `timeMs`, because readers skip an object that has disappeared. Retention moves the
+ * earliest time before it deletes anything, so this later listing sees the move if an earlier one has missed an object.
+ * Errors: YARROW_HISTORY_GONE, and those of {@link takeInventory}.
  */
-export function lossesAt({ missing, manifests }: Inventory, timeMs: number, documentKey?: DocumentKey): string[] {
+export async function assertWasWhole(storage: ObjectStore, timeMs: number, documentKey?: DocumentKey): Promise<void> {
+  assertNoLosses(storage, lossesAt(await takeInventory(storage), timeMs, documentKey));
+}
+
+/**
+ * Describes each loss that affects the state at `timeMs`, where Infinity is the latest state. With `documentKey`, missing
+ * log objects that cannot contain that document are left out. Errors: YARROW_HISTORY_GONE, because an inventory says
+ * nothing about expired times.
+ */
+export function lossesAt(inventory: Inventory, timeMs: number, documentKey?: DocumentKey): string[] {
+  const { missing, manifests, contents } = inventory;
+  assertRetained(contents, timeMs);
   const mayContain = ({ key }: MissingObject): boolean => {
     const object = readLogKey(key, 0);
     if (object === undefined || documentKey === undefined) return true;

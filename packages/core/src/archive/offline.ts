@@ -9,10 +9,10 @@ import type { PastDocumentInfo } from "../api/history.ts";
 import { listNames } from "../scopes/combine.ts";
 import { spaceArchiveUrl, spaceNameProblem, spaceOf, UNLISTED } from "../scopes/space-name.ts";
 import { ArchiveReader } from "./archive-reader.ts";
-import { assertNoLosses, lossesAt, takeInventory } from "./find-missing.ts";
+import { assertWasWhole } from "./find-missing.ts";
 import { lastOf } from "./fold.ts";
 import { archivedReplicas, clusterOf, openArchive } from "./open-archive.ts";
-import { assertRetained, estimateTotal, readDocuments } from "./read-archive.ts";
+import { estimateTotal, readDocuments } from "./read-archive.ts";
 import type { RestoreArchive, RestoredArchive } from "./restore-archive.ts";
 import type { VerifiedArchive, VerifyArchive } from "./verify-archive.ts";
 
@@ -146,7 +146,6 @@ async function listOne(
   const { at, prefix = "", deleted = false, onProgress } = options;
   const { storage, contents } = await openArchive(url);
   const timeMs = at === undefined ? Infinity : Number(at);
-  if (at !== undefined) assertRetained(contents, timeMs);
   const listed: PastDocumentInfo[] = [];
   let done = 0;
   for await (const documents of readDocuments(new ArchiveReader(storage), timeMs, { contents })) {
@@ -160,6 +159,6 @@ async function listOne(
       listed.push({ name, state, incarnation, changedAt: new Date(changedMs) });
     }
   }
-  assertNoLosses(storage, lossesAt(await takeInventory(storage), timeMs));
+  await assertWasWhole(storage, timeMs);
   return listed.sort((a, b) => compareNames(a.name, b.name));
 }

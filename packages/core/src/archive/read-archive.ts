@@ -16,7 +16,8 @@ const GONE_MAX = 5;
 
 /**
  * Yields batches of documents in key order, and tolerates concurrent maintenance. Pass `contents` to reuse a fresh
- * listing. Errors: those of the object store, YARROW_ARCHIVE_DAMAGED.
+ * listing. A listing cannot show what it lacks, so call `assertWasWhole` afterwards. Errors: those of the object store,
+ * YARROW_ARCHIVE_DAMAGED, YARROW_HISTORY_GONE.
  */
 export async function* readDocuments(
   reader: ArchiveReader,
@@ -29,6 +30,7 @@ export async function* readDocuments(
   for (let gone = 0; ; gone++) {
     try {
       contents ??= await listContents(reader.storage, signal);
+      assertRetained(contents, timeMs);
       const { runs } = await sourcesAt(reader.storage, contents, timeMs, signal);
       for await (const documents of readUnion(reader, runs, { ...range, after })) {
         yield documents;
@@ -68,7 +70,7 @@ export async function readDocument(
 }
 
 /** Errors: YARROW_HISTORY_GONE for a time before the earliest that the archive can restore. */
-export function assertRetained({ sinceMs }: Contents, timeMs: number): void {
+export function assertRetained({ sinceMs }: Pick<Contents, "sinceMs">, timeMs: number): void {
   if (sinceMs !== undefined && timeMs < sinceMs) throw new HistoryGoneError(timeMs, sinceMs);
 }
 

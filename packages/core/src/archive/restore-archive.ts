@@ -14,6 +14,7 @@ import { assertEmpty, RestoreTarget } from "../backup/restore-target.ts";
 import { openSqliteStore } from "../store/open-store.ts";
 import { encodeObject } from "./archive-object.ts";
 import { ArchiveReader } from "./archive-reader.ts";
+import { listAbout } from "./contents.ts";
 import type { Contents } from "./contents.ts";
 import { unseenEndings, withDependencies } from "./ended.ts";
 import { affects, assertNoLosses, lossesAt, takeInventory } from "./find-missing.ts";
@@ -88,6 +89,7 @@ export async function restoreArchive(job: RestoreArchive, report: Report): Promi
     const written = await writeFolder(job, { storage: source, contents }, { folder: made.made, clusterId }, report);
     // Readers skip an object that disappears while they read, so check again.
     if (missing.length === 0) await checkComplete(storage, { ...job, acceptDamage: false });
+    else if (job.timeMs !== undefined) assertRetained(await listAbout(storage), job.timeMs);
     made.take();
     return { ...shared, ...written, missing };
   } catch (error) {
@@ -99,7 +101,7 @@ export async function restoreArchive(job: RestoreArchive, report: Report): Promi
 
 /**
  * Refuses a restore that would lack data, unless `acceptDamage` is set. `source` reads each missing piece as an empty one.
- * Errors: YARROW_ARCHIVE_DAMAGED.
+ * Errors: YARROW_ARCHIVE_DAMAGED, YARROW_HISTORY_GONE.
  */
 async function checkComplete(
   storage: ObjectStore,

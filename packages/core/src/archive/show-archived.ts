@@ -2,9 +2,9 @@
 import { checkName, contentDigest, documentKey, encodeCopy, pastRecord, readRoots } from "@yarrow/replica";
 import type { PastDetail, PastOptions } from "../api/history.ts";
 import { ArchiveReader } from "./archive-reader.ts";
-import { assertNoLosses, lossesAt, takeInventory } from "./find-missing.ts";
+import { assertWasWhole } from "./find-missing.ts";
 import { clusterOf, openArchive } from "./open-archive.ts";
-import { assertRetained, readDocument } from "./read-archive.ts";
+import { readDocument } from "./read-archive.ts";
 
 export interface ArchivedDetail extends PastDetail {
   /** The requests and bytes that reading the document took, without listings and manifests. */
@@ -25,10 +25,9 @@ export async function showArchived(
   const archive = await openArchive(url);
   const { storage, contents } = archive;
   const timeMs = at === undefined ? Infinity : Number(at);
-  if (at !== undefined) assertRetained(contents, timeMs);
   const reader = new ArchiveReader(storage);
   const document = await readDocument(reader, name, timeMs, contents);
-  assertNoLosses(storage, lossesAt(await takeInventory(storage), timeMs, documentKey(name)));
+  await assertWasWhole(storage, timeMs, documentKey(name));
   const parts = document?.update === undefined ? [] : [document.update];
   const { fingerprint, deleteSet } = pastRecord({ parts }, clusterOf(archive));
   return {
