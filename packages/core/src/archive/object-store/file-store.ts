@@ -7,6 +7,8 @@
  * 2. No call blocks the process or waits forever, even if a file server disappears. An operation that timed out may
  *    still finish, which is harmless because a retry writes the same bytes.
  * 3. Memory use does not grow with the number of files.
+ * 4. Any peer may delete a partial file at any time, because it cannot tell a leftover from another peer's upload. An
+ *    upload that loses its file starts again.
  */
 import { randomBytes } from "node:crypto";
 import type { Stats } from "node:fs";
@@ -24,8 +26,10 @@ import type { ObjectStore } from "./object-store.ts";
 
 /** The folder for files that are still being written. They have random names. */
 const PARTIAL_FOLDER = ".partial";
-/** Partial files left by a killed process are deleted after this long. */
-const PARTIAL_KEPT_MS = 24 * 3_600_000;
+/** Uploads delete the partial files of this age, and look for them this often. */
+const PARTIAL_KEPT_MS = 10 * 60_000;
+/** How often an upload may lose its partial file before it fails. */
+const WRITE_ATTEMPTS_MAX = 5;
 /** The timeout for each file system operation. */
 const STEP_TIMEOUT_MS = 60_000;
 /** The number of file names held in memory while listing. Lower: large folders are scanned more often. */
@@ -66,7 +70,9 @@ class FileStore implements ObjectStore {
   readonly url: string;
   readonly #folder: string;
   readonly #partials: string;
-  #hasCleanedUp = false;
+  /** The partial files of this store's own uploads. */
+  readonly #writing = new Set<string>();
+  #cleanedAtMs = -Infinity;
 
   constructor(folder: string, url: string) {
     this.url = url;
@@ -77,17 +83,16 @@ class FileStore implements ObjectStore {
   async put(key: string, bytes: Uint8Array, signal?: AbortSignal): Promise<void> {
     assertKey(key);
     const file = path.join(this.#folder, key);
-    const partial = path.join(this.#partials, randomBytes(8).toString("hex"));
     const step = <T>(work: () => Promise<T>): Promise<T> => this.#step(`${key} could not be written`, work, signal);
     await step(() => makeFolder(this.#partials));
-    await step(() => this.#cleanUpOnce());
-    try {
-      await step(() => writeSynced(partial, bytes));
-      await step(() => makeFolder(path.dirname(file)));
-      await step(() => renameAsync(partial, file));
-    } finally {
-      // Clean up even if the signal has aborted, with the usual timeout.
-      await this.#step("", () => removeAsync(partial, { force: true })).catch(() => undefined);
+    await step(() => this.#cleanUpIfDue());
+    for (let attempt = 1; ; attempt++) {
+      try {
+        await this.#write(file, bytes, step);
+        break;
+      } catch (error) {
+        if (!hasLostFile(error) || attempt >= WRITE_ATTEMPTS_MAX) throw error;
+      }
     }
     // Sync every parent folder, because the process that created one may have been killed before syncing it.
     for (let folder = file; folder !== this.#folder;) {
@@ -119,6 +124,24 @@ class FileStore implements ObjectStore {
       assertKey(key);
       const remove = (): Promise<unknown> => unlessMissing(removeAsync(path.join(this.#folder, key)));
       await this.#step(`${key} could not be removed`, remove, signal);
+    }
+  }
+
+  async removeLeftovers(signal?: AbortSignal): Promise<void> {
+    await this.#step(`${PARTIAL_FOLDER} could not be emptied`, () => this.#removePartials(Infinity), signal);
+  }
+
+  async #write(file: string, bytes: Uint8Array, step: (work: () => Promise<void>) => Promise<void>): Promise<void> {
+    const partial = path.join(this.#partials, randomBytes(8).toString("hex"));
+    this.#writing.add(partial);
+    try {
+      await step(() => writeSynced(partial, bytes));
+      await step(() => makeFolder(path.dirname(file)));
+      await step(() => renameAsync(partial, file));
+    } finally {
+      this.#writing.delete(partial);
+      // Clean up even if the signal has aborted, with the usual timeout.
+      await this.#step("", () => removeAsync(partial, { force: true })).catch(() => undefined);
     }
   }
 
@@ -155,14 +178,24 @@ class FileStore implements ObjectStore {
     return key.endsWith("/") ? undefined : unlessMissing(stat(path.join(this.#folder, key)));
   }
 
-  async #cleanUpOnce(): Promise<void> {
-    if (this.#hasCleanedUp) return;
-    this.#hasCleanedUp = true;
-    for await (const { name } of await opendir(this.#partials)) {
+  async #cleanUpIfDue(): Promise<void> {
+    const nowMs = Date.now();
+    if (Math.abs(nowMs - this.#cleanedAtMs) < PARTIAL_KEPT_MS) return;
+    this.#cleanedAtMs = nowMs;
+    await this.#removePartials(nowMs - PARTIAL_KEPT_MS);
+  }
+
+  async #removePartials(writtenBeforeMs: number): Promise<void> {
+    let hasRemoved = false;
+    for await (const { name } of (await unlessMissing(opendir(this.#partials))) ?? []) {
       const file = path.join(this.#partials, name);
-      const found = await unlessMissing(stat(file));
-      if (found !== undefined && found.mtimeMs < Date.now() - PARTIAL_KEPT_MS) await removeAsync(file, { force: true });
+      const found = this.#writing.has(file) ? undefined : await unlessMissing(stat(file));
+      if (found?.isFile() !== true || found.mtimeMs >= writtenBeforeMs) continue;
+      await removeAsync(file, { force: true });
+      hasRemoved = true;
     }
+    // A power cut must not bring back what an erasure has removed.
+    if (hasRemoved) await sideSync(() => syncFolderAsync(this.#partials));
   }
 
   /** Errors: YARROW_ARCHIVE_REFUSED, YARROW_ARCHIVE_UNREACHABLE, and the reason of the signal. */
@@ -194,6 +227,12 @@ class FileStore implements ObjectStore {
  */
 async function assertUsable(folder: string): Promise<void> {
   if ((await unlessMissing(lstat(path.resolve(folder)))) !== undefined) await (await opendir(folder)).close();
+}
+
+/** NFS reports a file that another machine has deleted as stale. */
+function hasLostFile(error: unknown): boolean {
+  const cause = error instanceof YarrowError ? (error.cause as NodeJS.ErrnoException | undefined) : undefined;
+  return cause?.code === "ENOENT" || cause?.code === "ESTALE";
 }
 
 async function writeSynced(file: string, bytes: Uint8Array): Promise<void> {

@@ -3,7 +3,7 @@ import fs from "node:fs";
 import path from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { LONG } from "@yarrow/testing/rounds";
 import { openObjectStore } from "../../../src/archive/object-store/open-object-store.ts";
 import { makeTemporaryFolder } from "../../store/temporary-folder.ts";
@@ -37,13 +37,13 @@ test("kill -9 during a put leaves a whole object or none, and keeps all acknowle
   expect(told.length).toBeGreaterThanOrEqual(15);
 });
 
-test("an object that could not be written leaves nothing, and what a killed process left is removed a day later", async () => {
+test("an object that could not be written leaves nothing, and what a killed process left is removed", async () => {
   const folder = makeTemporaryFolder();
   const partials = path.join(folder, ".partial");
   fs.mkdirSync(partials);
-  for (const [name, hours] of Object.entries({ old: 25, new: 1 })) {
+  for (const [name, minutes] of Object.entries({ old: 11, new: 1 })) {
     fs.writeFileSync(path.join(partials, name), "half");
-    const then = new Date(Date.now() - hours * 3_600_000);
+    const then = new Date(Date.now() - minutes * 60_000);
     fs.utimesSync(path.join(partials, name), then, then);
   }
   fs.writeFileSync(path.join(folder, "file"), "");
@@ -54,6 +54,28 @@ test("an object that could not be written leaves nothing, and what a killed proc
     hint: expect.stringContaining("A file is in the way"),
   });
   expect(fs.readdirSync(partials)).toEqual(["new"]);
+  vi.spyOn(Date, "now").mockReturnValue(Date.now() + 10 * 60_000);
+  await storage.put("later", bytes);
+  expect(fs.readdirSync(partials)).toEqual([]);
+});
+
+test("[ARC43] removing the leftovers spares no recent file, and another peer's upload starts again", async () => {
+  const folder = makeTemporaryFolder();
+  const [uploading, erasing] = [await openIn(folder), await openIn(folder)];
+  await erasing.removeLeftovers();
+  // The upload pauses when it has created its file.
+  await using handle = await fs.promises.open(import.meta.filename);
+  const partials = [];
+  vi.spyOn(Object.getPrototypeOf(handle), "writeFile").mockImplementationOnce(async () => {
+    fs.writeFileSync(path.join(folder, ".partial", "killed"), "half");
+    for (const storage of [uploading, erasing]) {
+      await storage.removeLeftovers();
+      partials.push(fs.readdirSync(path.join(folder, ".partial")).length);
+    }
+  });
+  await uploading.put("a", bytes);
+  expect(partials).toEqual([1, 0]);
+  expect(await erasing.get("a")).toEqual(bytes);
 });
 
 test("files that are not objects are skipped", async () => {
