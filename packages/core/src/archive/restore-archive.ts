@@ -75,7 +75,8 @@ export async function restoreArchive(job: RestoreArchive, report: Report): Promi
   const folder = path.resolve(job.folder);
 
   if (job.atStart !== true) assertEmpty(folder);
-  const archive = await openArchive(job.url);
+  report.begin("documents");
+  const archive = await openArchive(job.url, report);
   const { storage, contents, clusterId: archivedId } = archive;
   const clusterId = job.clusterId ?? clusterOf(archive);
   if (job.timeMs !== undefined) assertRetained(contents, job.timeMs);
@@ -138,7 +139,6 @@ async function writeFolder(
     const documents = { alive: 0, deleted: 0 };
     let done = 0;
     let changedMs = 0;
-    report.begin("documents");
     let page: FoldedDocument[] = [];
     let pageBytes = 0;
     const reader = new ArchiveReader(storage);

@@ -13,6 +13,7 @@ import { showArchived } from "../../src/archive/show-archived.ts";
 import { temporaryFolder } from "../peers.ts";
 import { AgingArchive, DAY_MS, HOUR_MS, save, signal } from "./aging-archive.ts";
 import { MemoryStore } from "./memory-store.ts";
+import { unheardReport } from "./unheard-report.ts";
 
 const CLUSTER_ID = "c".repeat(32);
 const NAMES = ["a", "b", "c"];
@@ -54,7 +55,7 @@ async function redirect(choose) {
 async function countRestored(url, timeMs, acceptDamage = false) {
   const folder = join(temporaryFolder(), "restored");
   try {
-    return (await restoreArchive({ url, folder, timeMs, acceptDamage }, { begin() {}, at() {} })).documents.alive;
+    return (await restoreArchive({ url, folder, timeMs, acceptDamage }, unheardReport())).documents.alive;
   } catch (error) {
     expect(existsSync(folder)).toBe(false);
     throw error;

@@ -2,6 +2,7 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import Database from "better-sqlite3";
 import { expect, it, vi } from "vitest";
 import * as Y from "yjs";
 import { encodeObject } from "../../src/archive/archive-object.ts";
@@ -11,10 +12,12 @@ import { listContents } from "../../src/archive/contents.ts";
 import { openObjectStore } from "../../src/archive/object-store/open-object-store.ts";
 import { listArchived } from "../../src/archive/offline.ts";
 import { restoreArchive } from "../../src/archive/restore-archive.ts";
+import { provesPositions } from "../../src/repair/log-positions.ts";
 import { withSnapshot } from "../../src/store/connections/snapshots.ts";
 import { cut } from "../features/versions/helpers.ts";
 import { settle, startPeer, temporaryFolder, until } from "../peers.ts";
 import { turn, write } from "./archived.ts";
+import { unheardReport } from "./unheard-report.ts";
 
 const { signal } = new AbortController();
 const NAMES = Array.from({ length: 12 }, (_, index) => `orders/${index}`);
@@ -46,7 +49,7 @@ async function startSites(options = {}) {
   };
   const restoredRoot = async () => {
     const data = join(temporaryFolder(), "restored");
-    await restoreArchive({ url, folder: data }, { begin() {}, at() {} });
+    await restoreArchive({ url, folder: data }, unheardReport());
     const restored = await startPeer({ data, apart: true, durability: "normal" });
     return restored.status().root;
   };
@@ -117,7 +120,7 @@ it("[ARC40] only the first row of a document carries its fence", async () => {
   expect(rows.map(({ fence }) => fence.length > 0)).toEqual([true, false, false]);
 });
 
-it("[ARC40] the changes of fences leave the database with the log's rows", async () => {
+it("[ARC40] the changes of fences fill their gaps in the log, and are pruned with it", async () => {
   const sites = await startSites();
   await put(sites.office, "patient", { dose: "first" });
   for (const round of [1, 2]) await clash(sites, round);
@@ -125,6 +128,10 @@ it("[ARC40] the changes of fences leave the database with the log's rows", async
   expect(listed()).not.toEqual([]);
   await write(sites.office, "note", "later");
   await sites.office.close();
+  const database = new Database(join(sites.folder, "yarrow.db"), { readonly: true });
+  const isGapless = provesPositions(database, listed().at(-1).sequence);
+  database.close();
+  expect(isGapless).toBe(true);
   const office = await startPeer({ data: sites.folder, historyMs: 1, limits: { sweepIntervalMs: 20 } });
   await until(() => office.compact().then(() => listed().length === 0));
 });

@@ -32,6 +32,8 @@ const PARTIAL_KEPT_MS = 10 * 60_000;
 const WRITE_ATTEMPTS_MAX = 5;
 /** The timeout for each file system operation. */
 const STEP_TIMEOUT_MS = 60_000;
+/** A file system shows no progress, so reads and writes also get the time that their bytes need at 96 kbit/s. */
+const SLOWEST_BYTES_PER_MS = 12;
 /** The number of file names held in memory while listing. Lower: large folders are scanned more often. */
 const NAMES_MAX = 50_000;
 /** The number of concurrent `stat` calls. */
@@ -48,6 +50,9 @@ const HINTS: Readonly<Record<string, string>> = {
   EISDIR: "A folder is in the way of a file. Move it, or use another archive location.",
   ENAMETOOLONG: "Use an archive folder with a shorter path.",
 };
+
+/** A file system operation. It calls `willMove` before it reads or writes a file's content. */
+type Work<T> = (willMove: (bytes: number) => void) => Promise<T>;
 
 /** Errors: YARROW_CONFIG_INVALID. */
 export function openFileStore(url: string): ObjectStore {
@@ -73,6 +78,8 @@ class FileStore implements ObjectStore {
   /** The partial files of this store's own uploads. */
   readonly #writing = new Set<string>();
   #cleanedAtMs = -Infinity;
+  /** The size of the reads and writes in progress, which may share a line to a file server. */
+  #movingBytes = 0;
 
   constructor(folder: string, url: string) {
     this.url = url;
@@ -83,7 +90,7 @@ class FileStore implements ObjectStore {
   async put(key: string, bytes: Uint8Array, signal?: AbortSignal): Promise<void> {
     assertKey(key);
     const file = path.join(this.#folder, key);
-    const step = <T>(work: () => Promise<T>): Promise<T> => this.#step(`${key} could not be written`, work, signal);
+    const step = (work: Work<void>): Promise<void> => this.#step(`${key} could not be written`, work, signal);
     await step(() => makeFolder(this.#partials));
     await step(() => this.#cleanUpIfDue());
     for (let attempt = 1; ; attempt++) {
@@ -107,7 +114,8 @@ class FileStore implements ObjectStore {
     signal?: AbortSignal,
   ): Promise<Uint8Array | undefined> {
     assertKey(key);
-    return this.#step(`${key} could not be read`, () => readRange(path.join(this.#folder, key), range), signal);
+    const file = path.join(this.#folder, key);
+    return this.#step(`${key} could not be read`, (willMove) => readRange(file, range, willMove), signal);
   }
 
   async *list(
@@ -131,11 +139,14 @@ class FileStore implements ObjectStore {
     await this.#step(`${PARTIAL_FOLDER} could not be emptied`, () => this.#removePartials(Infinity), signal);
   }
 
-  async #write(file: string, bytes: Uint8Array, step: (work: () => Promise<void>) => Promise<void>): Promise<void> {
+  async #write(file: string, bytes: Uint8Array, step: (work: Work<void>) => Promise<void>): Promise<void> {
     const partial = path.join(this.#partials, randomBytes(8).toString("hex"));
     this.#writing.add(partial);
     try {
-      await step(() => writeSynced(partial, bytes));
+      await step((willMove) => {
+        willMove(bytes.length);
+        return writeSynced(partial, bytes);
+      });
       await step(() => makeFolder(path.dirname(file)));
       await step(() => renameAsync(partial, file));
     } finally {
@@ -199,24 +210,36 @@ class FileStore implements ObjectStore {
   }
 
   /** Errors: YARROW_ARCHIVE_REFUSED, YARROW_ARCHIVE_UNREACHABLE, and the reason of the signal. */
-  async #step<T>(failure: string, work: () => Promise<T>, signal?: AbortSignal): Promise<T> {
+  async #step<T>(failure: string, work: Work<T>, signal?: AbortSignal): Promise<T> {
     signal?.throwIfAborted();
-    const late = AbortSignal.timeout(STEP_TIMEOUT_MS);
     const ended = new AbortController();
-    const release = abortWith(ended, signal, late);
+    const release = abortWith(ended, signal);
+    const endAfter = (ms: number): NodeJS.Timeout =>
+      setTimeout(() => ended.abort(new Error(`timed out after ${Math.round(ms / 1_000)} s`)), ms).unref();
+    let timer = endAfter(STEP_TIMEOUT_MS);
+    let ownBytes = 0;
+    const willMove = (bytes: number): void => {
+      // The work goes on after its step has ended.
+      if (ended.signal.aborted) return;
+      ownBytes += bytes;
+      this.#movingBytes += bytes;
+      clearTimeout(timer);
+      timer = endAfter(STEP_TIMEOUT_MS + this.#movingBytes / SLOWEST_BYTES_PER_MS);
+    };
     try {
-      return await unlessAborted(work(), ended.signal);
+      return await unlessAborted(work(willMove), ended.signal);
     } catch (error) {
       if (signal?.aborted === true) throw error;
       const hint = HINTS[(error as NodeJS.ErrnoException).code ?? ""];
-      const detail = late.aborted ? `timed out after ${STEP_TIMEOUT_MS / 1_000} s` : (error as Error).message;
       throw new YarrowError(
         hint === undefined ? "YARROW_ARCHIVE_UNREACHABLE" : "YARROW_ARCHIVE_REFUSED",
-        `${this.url}: ${failure}: ${detail}`,
+        `${this.url}: ${failure}: ${(error as Error).message}`,
         { cause: error, hint: hint ?? "Check that disk, or the connection to its file server." },
       );
     } finally {
       release();
+      clearTimeout(timer);
+      this.#movingBytes -= ownBytes;
     }
   }
 }
@@ -244,6 +267,7 @@ async function writeSynced(file: string, bytes: Uint8Array): Promise<void> {
 async function readRange(
   file: string,
   range: { readonly from: number; readonly to?: number },
+  willMove: (bytes: number) => void,
 ): Promise<Uint8Array | undefined> {
   await using source = await unlessMissing(open(file, "r"));
   if (source === undefined) return undefined;
@@ -252,6 +276,7 @@ async function readRange(
   const { size } = found;
   const from = range.from < 0 ? Math.max(0, size + range.from) : Math.min(range.from, size);
   const bytes = new Uint8Array(Math.max(0, Math.min(range.to ?? size, size) - from));
+  willMove(bytes.length);
   for (let at = 0; at < bytes.length;) {
     const { bytesRead } = await source.read(bytes, at, bytes.length - at, from + at);
     if (bytesRead === 0) throw new Error("the file became shorter while it was read");

@@ -78,6 +78,31 @@ test("[ARC43] removing the leftovers spares no recent file, and another peer's u
   expect(await erasing.get("a")).toEqual(bytes);
 });
 
+test.each([
+  ["writeFile", (storage, large) => storage.put("a", large)],
+  ["read", (storage) => storage.get("a")],
+])("[ARC45] a %s may take as long as its bytes need on a slow line, and no longer", async (method, transfer) => {
+  const storage = await openIn(makeTemporaryFolder());
+  const large = new Uint8Array(1_200_000);
+  await storage.put("a", large);
+  await using handle = await fs.promises.open(import.meta.filename);
+  const prototype = Object.getPrototypeOf(handle);
+  const real = prototype[method];
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  const taking = (seconds) => {
+    vi.spyOn(prototype, method).mockImplementationOnce(function (...parameters) {
+      vi.advanceTimersByTime(seconds * 1_000);
+      return real.apply(this, parameters);
+    });
+    return transfer(storage, large);
+  };
+  await taking(159);
+  await expect(taking(161)).rejects.toMatchObject({
+    code: "YARROW_ARCHIVE_UNREACHABLE",
+    message: expect.stringContaining("timed out after 160 s"),
+  });
+});
+
 test("files that are not objects are skipped", async () => {
   const folder = makeTemporaryFolder();
   const storage = await openIn(folder);
