@@ -44,8 +44,12 @@ async function archive(tenant: Tenant<ArchiveSetup, ArchiveCommand, ArchiveRepor
   let archiver: Archiver | undefined;
   const erasures: string[] = [];
   let hurried = new AbortController();
+  const hurry = oncePerTurn((retries) => {
+    if (archiver === undefined) hurried.abort();
+    else if (!signal.aborted) archiver.hurry(retries);
+  });
   tenant.onCommand((command) => {
-    if (command.kind === "hurry") return archiver === undefined ? hurried.abort() : archiver.hurry(command.retries);
+    if (command.kind === "hurry") return hurry(command.retries);
     if (archiver === undefined) erasures.push(command.name);
     else archiver.erase([command.name]);
   });
@@ -72,4 +76,20 @@ async function archive(tenant: Tenant<ArchiveSetup, ArchiveCommand, ArchiveRepor
     caches.close();
     archiver?.close();
   }
+}
+
+/**
+ * `settled` hurries at every poll, and each time the lanes read the database. On a busy machine that takes longer than a
+ * poll, so the thread would handle nothing but these commands, and never see the answers to its requests.
+ */
+function oncePerTurn(hurry: (retries: boolean) => void): (retries: boolean) => void {
+  let waiting: boolean[] = [];
+  return (retries) => {
+    if (waiting.push(retries) > 1) return;
+    setImmediate(() => {
+      const asked = waiting;
+      waiting = [];
+      hurry(asked.includes(true));
+    });
+  };
 }
