@@ -7,6 +7,8 @@
  * 2. No call blocks the process or waits forever, even if a file server disappears. An operation that timed out may
  *    still finish, which is harmless because a retry writes the same bytes.
  * 3. Memory use does not grow with the number of files.
+ * 4. Any peer may delete a partial file at any time, because it cannot tell a leftover from another peer's upload. An
+ *    upload that loses its file starts again.
  */
 import { randomBytes } from "node:crypto";
 import type { Stats } from "node:fs";
@@ -24,10 +26,14 @@ import type { ObjectStore } from "./object-store.ts";
 
 /** The folder for files that are still being written. They have random names. */
 const PARTIAL_FOLDER = ".partial";
-/** Partial files left by a killed process are deleted after this long. */
-const PARTIAL_KEPT_MS = 24 * 3_600_000;
+/** Uploads delete the partial files of this age, and look for them this often. */
+const PARTIAL_KEPT_MS = 10 * 60_000;
+/** How often an upload may lose its partial file before it fails. */
+const WRITE_ATTEMPTS_MAX = 5;
 /** The timeout for each file system operation. */
 const STEP_TIMEOUT_MS = 60_000;
+/** A file system shows no progress, so reads and writes also get the time that their bytes need at 96 kbit/s. */
+const SLOWEST_BYTES_PER_MS = 12;
 /** The number of file names held in memory while listing. Lower: large folders are scanned more often. */
 const NAMES_MAX = 50_000;
 /** The number of concurrent `stat` calls. */
@@ -44,6 +50,9 @@ const HINTS: Readonly<Record<string, string>> = {
   EISDIR: "A folder is in the way of a file. Move it, or use another archive location.",
   ENAMETOOLONG: "Use an archive folder with a shorter path.",
 };
+
+/** A file system operation. It calls `willMove` before it reads or writes a file's content. */
+type Work<T> = (willMove: (bytes: number) => void) => Promise<T>;
 
 /** Errors: YARROW_CONFIG_INVALID. */
 export function openFileStore(url: string): ObjectStore {
@@ -66,7 +75,11 @@ class FileStore implements ObjectStore {
   readonly url: string;
   readonly #folder: string;
   readonly #partials: string;
-  #hasCleanedUp = false;
+  /** The partial files of this store's own uploads. */
+  readonly #writing = new Set<string>();
+  #cleanedAtMs = -Infinity;
+  /** The size of the reads and writes in progress, which may share a line to a file server. */
+  #movingBytes = 0;
 
   constructor(folder: string, url: string) {
     this.url = url;
@@ -77,17 +90,16 @@ class FileStore implements ObjectStore {
   async put(key: string, bytes: Uint8Array, signal?: AbortSignal): Promise<void> {
     assertKey(key);
     const file = path.join(this.#folder, key);
-    const partial = path.join(this.#partials, randomBytes(8).toString("hex"));
-    const step = <T>(work: () => Promise<T>): Promise<T> => this.#step(`${key} could not be written`, work, signal);
+    const step = (work: Work<void>): Promise<void> => this.#step(`${key} could not be written`, work, signal);
     await step(() => makeFolder(this.#partials));
-    await step(() => this.#cleanUpOnce());
-    try {
-      await step(() => writeSynced(partial, bytes));
-      await step(() => makeFolder(path.dirname(file)));
-      await step(() => renameAsync(partial, file));
-    } finally {
-      // Clean up even if the signal has aborted, with the usual timeout.
-      await this.#step("", () => removeAsync(partial, { force: true })).catch(() => undefined);
+    await step(() => this.#cleanUpIfDue());
+    for (let attempt = 1; ; attempt++) {
+      try {
+        await this.#write(file, bytes, step);
+        break;
+      } catch (error) {
+        if (!hasLostFile(error) || attempt >= WRITE_ATTEMPTS_MAX) throw error;
+      }
     }
     // Sync every parent folder, because the process that created one may have been killed before syncing it.
     for (let folder = file; folder !== this.#folder;) {
@@ -102,7 +114,8 @@ class FileStore implements ObjectStore {
     signal?: AbortSignal,
   ): Promise<Uint8Array | undefined> {
     assertKey(key);
-    return this.#step(`${key} could not be read`, () => readRange(path.join(this.#folder, key), range), signal);
+    const file = path.join(this.#folder, key);
+    return this.#step(`${key} could not be read`, (willMove) => readRange(file, range, willMove), signal);
   }
 
   async *list(
@@ -119,6 +132,27 @@ class FileStore implements ObjectStore {
       assertKey(key);
       const remove = (): Promise<unknown> => unlessMissing(removeAsync(path.join(this.#folder, key)));
       await this.#step(`${key} could not be removed`, remove, signal);
+    }
+  }
+
+  async removeLeftovers(signal?: AbortSignal): Promise<void> {
+    await this.#step(`${PARTIAL_FOLDER} could not be emptied`, () => this.#removePartials(Infinity), signal);
+  }
+
+  async #write(file: string, bytes: Uint8Array, step: (work: Work<void>) => Promise<void>): Promise<void> {
+    const partial = path.join(this.#partials, randomBytes(8).toString("hex"));
+    this.#writing.add(partial);
+    try {
+      await step((willMove) => {
+        willMove(bytes.length);
+        return writeSynced(partial, bytes);
+      });
+      await step(() => makeFolder(path.dirname(file)));
+      await step(() => renameAsync(partial, file));
+    } finally {
+      this.#writing.delete(partial);
+      // Clean up even if the signal has aborted, with the usual timeout.
+      await this.#step("", () => removeAsync(partial, { force: true })).catch(() => undefined);
     }
   }
 
@@ -155,35 +189,57 @@ class FileStore implements ObjectStore {
     return key.endsWith("/") ? undefined : unlessMissing(stat(path.join(this.#folder, key)));
   }
 
-  async #cleanUpOnce(): Promise<void> {
-    if (this.#hasCleanedUp) return;
-    this.#hasCleanedUp = true;
-    for await (const { name } of await opendir(this.#partials)) {
+  async #cleanUpIfDue(): Promise<void> {
+    const nowMs = Date.now();
+    if (Math.abs(nowMs - this.#cleanedAtMs) < PARTIAL_KEPT_MS) return;
+    this.#cleanedAtMs = nowMs;
+    await this.#removePartials(nowMs - PARTIAL_KEPT_MS);
+  }
+
+  async #removePartials(writtenBeforeMs: number): Promise<void> {
+    let hasRemoved = false;
+    for await (const { name } of (await unlessMissing(opendir(this.#partials))) ?? []) {
       const file = path.join(this.#partials, name);
-      const found = await unlessMissing(stat(file));
-      if (found !== undefined && found.mtimeMs < Date.now() - PARTIAL_KEPT_MS) await removeAsync(file, { force: true });
+      const found = this.#writing.has(file) ? undefined : await unlessMissing(stat(file));
+      if (found?.isFile() !== true || found.mtimeMs >= writtenBeforeMs) continue;
+      await removeAsync(file, { force: true });
+      hasRemoved = true;
     }
+    // A power cut must not bring back what an erasure has removed.
+    if (hasRemoved) await sideSync(() => syncFolderAsync(this.#partials));
   }
 
   /** Errors: YARROW_ARCHIVE_REFUSED, YARROW_ARCHIVE_UNREACHABLE, and the reason of the signal. */
-  async #step<T>(failure: string, work: () => Promise<T>, signal?: AbortSignal): Promise<T> {
+  async #step<T>(failure: string, work: Work<T>, signal?: AbortSignal): Promise<T> {
     signal?.throwIfAborted();
-    const late = AbortSignal.timeout(STEP_TIMEOUT_MS);
     const ended = new AbortController();
-    const release = abortWith(ended, signal, late);
+    const release = abortWith(ended, signal);
+    const endAfter = (ms: number): NodeJS.Timeout =>
+      setTimeout(() => ended.abort(new Error(`timed out after ${Math.round(ms / 1_000)} s`)), ms).unref();
+    let timer = endAfter(STEP_TIMEOUT_MS);
+    let ownBytes = 0;
+    const willMove = (bytes: number): void => {
+      // The work goes on after its step has ended.
+      if (ended.signal.aborted) return;
+      ownBytes += bytes;
+      this.#movingBytes += bytes;
+      clearTimeout(timer);
+      timer = endAfter(STEP_TIMEOUT_MS + this.#movingBytes / SLOWEST_BYTES_PER_MS);
+    };
     try {
-      return await unlessAborted(work(), ended.signal);
+      return await unlessAborted(work(willMove), ended.signal);
     } catch (error) {
       if (signal?.aborted === true) throw error;
       const hint = HINTS[(error as NodeJS.ErrnoException).code ?? ""];
-      const detail = late.aborted ? `timed out after ${STEP_TIMEOUT_MS / 1_000} s` : (error as Error).message;
       throw new YarrowError(
         hint === undefined ? "YARROW_ARCHIVE_UNREACHABLE" : "YARROW_ARCHIVE_REFUSED",
-        `${this.url}: ${failure}: ${detail}`,
+        `${this.url}: ${failure}: ${(error as Error).message}`,
         { cause: error, hint: hint ?? "Check that disk, or the connection to its file server." },
       );
     } finally {
       release();
+      clearTimeout(timer);
+      this.#movingBytes -= ownBytes;
     }
   }
 }
@@ -196,6 +252,12 @@ async function assertUsable(folder: string): Promise<void> {
   if ((await unlessMissing(lstat(path.resolve(folder)))) !== undefined) await (await opendir(folder)).close();
 }
 
+/** NFS reports a file that another machine has deleted as stale. */
+function hasLostFile(error: unknown): boolean {
+  const cause = error instanceof YarrowError ? (error.cause as NodeJS.ErrnoException | undefined) : undefined;
+  return cause?.code === "ENOENT" || cause?.code === "ESTALE";
+}
+
 async function writeSynced(file: string, bytes: Uint8Array): Promise<void> {
   await using target = await open(file, "wx", 0o600);
   await target.writeFile(bytes);
@@ -205,6 +267,7 @@ async function writeSynced(file: string, bytes: Uint8Array): Promise<void> {
 async function readRange(
   file: string,
   range: { readonly from: number; readonly to?: number },
+  willMove: (bytes: number) => void,
 ): Promise<Uint8Array | undefined> {
   await using source = await unlessMissing(open(file, "r"));
   if (source === undefined) return undefined;
@@ -213,6 +276,7 @@ async function readRange(
   const { size } = found;
   const from = range.from < 0 ? Math.max(0, size + range.from) : Math.min(range.from, size);
   const bytes = new Uint8Array(Math.max(0, Math.min(range.to ?? size, size) - from));
+  willMove(bytes.length);
   for (let at = 0; at < bytes.length;) {
     const { bytesRead } = await source.read(bytes, at, bytes.length - at, from + at);
     if (bytesRead === 0) throw new Error("the file became shorter while it was read");
