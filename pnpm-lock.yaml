@@ -52,7 +52,7 @@ catalogs:
       specifier: 6.3.1
       version: 6.3.1
     lib0:
-      specifier: 0.2.120
+      specifier: ^0.2.120
       version: 0.2.120
     markdown-it:
       specifier: 15.0.3
@@ -73,7 +73,7 @@ catalogs:
       specifier: 8.23.4
       version: 8.23.4
     y-protocols:
-      specifier: 1.0.7
+      specifier: ^1.0.7
       version: 1.0.7
     y-websocket:
       specifier: 3.1.0
@@ -112,11 +112,8 @@ importers:
         specifier: 6.3.1
         version: 6.3.1
       lib0:
-        specifier: 0.2.120
+        specifier: ^0.2.120
         version: 0.2.120
-      prosemirror-model:
-        specifier: 1.25.13
-        version: 1.25.13
       react:
         specifier: '>=18'
         version: 19.3.1
@@ -124,7 +121,7 @@ importers:
         specifier: 8.23.4
         version: 8.23.4
       y-protocols:
-        specifier: 1.0.7
+        specifier: ^1.0.7
         version: 1.0.7(yjs@13.6.33)
       y-websocket:
         specifier: '*'

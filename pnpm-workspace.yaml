@@ -50,17 +50,17 @@ catalog:
   diff: 9.0.0
   fast-check: 4.10.2
   jose: 6.3.1
-  lib0: 0.2.120
+  lib0: ^0.2.120
   markdown-it: 15.0.3
   pino: 10.4.0
   prom-client: 15.1.3
   prosemirror-model: 1.25.13
   proxy-addr: 2.0.8
   ws: 8.23.4
-  y-protocols: 1.0.7
+  y-protocols: ^1.0.7
   y-websocket: 3.1.0
   yaml: 2.9.1
-  # A wide range, so that an application and Yarrow share one copy of Yjs. Tests cover the oldest version.
+  # A range, as for lib0 and y-protocols, so that an application and Yarrow share one copy. Tests cover the oldest version.
   yjs: ^13.6.9
   zod: 4.6.7
 overrides:

@@ -22,7 +22,7 @@ const { dependencies, peerDependencies } = JSON.parse(readFileSync(pathOf("../..
 >;
 
 /** Installed only for their type declarations. */
-const TYPES_ONLY = ["jose", "prosemirror-model", "zod"];
+const TYPES_ONLY = ["jose", "zod"];
 /** Libraries that the published package does not depend on are bundled. */
 const external = Object.keys({ ...dependencies, ...peerDependencies }).filter((name) => !TYPES_ONLY.includes(name));
 

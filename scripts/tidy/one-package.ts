@@ -16,6 +16,7 @@ const BUNDLED = [
   "aws4fetch",
   "diff",
   "markdown-it",
+  "prosemirror-model",
   "proxy-addr",
 ];
 /** Modules that repeat the version, because a bundle has no package.json to read it from. */

@@ -1,15 +1,16 @@
-/** The conversions and merges. They load the Markdown and ProseMirror libraries, so import them on demand. */
+/**
+ * The conversions and merges. They load the Markdown and ProseMirror libraries, so import them on demand. Published
+ * declarations must not import this module, because users do not install ProseMirror's types.
+ */
 export { editRoot, renderEarlier, renderEdited, renderRoot } from "./convert.ts";
 export type { EditedRoot } from "./convert.ts";
 export { withParseMemory } from "./formats/markdown/parse-memory.ts";
 export { recordFieldPatch } from "./field-patch.ts";
 export { recordFirstPatch } from "./first-patch.ts";
 export { editFile, renderFile } from "./markdown-file.ts";
-export type { MarkdownFile } from "./markdown-file.ts";
 export { editTextFile, renderTextFile } from "./text-file.ts";
 export { restoreBlocks } from "./merge/removed-content.ts";
-export type { LateContent, RemovedIds } from "./merge/removed-content.ts";
-export type { OwnIds } from "./model/draft.ts";
+export type { LateContent } from "./merge/removed-content.ts";
 export { markOf } from "./model/write-marks.ts";
 export { recordEdit } from "./record-edit.ts";
 export type { EditTarget, RecordedEdit } from "./record-edit.ts";

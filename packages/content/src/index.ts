@@ -4,6 +4,8 @@ export type { Base } from "./base.ts";
 export { checkValue, parseJson } from "./formats/parse-json.ts";
 export { JsonText, stringifyJson } from "./formats/stringify-json.ts";
 export { CONTENT_BYTES_MAX } from "./limits.ts";
+export type { RemovedIds } from "./merge/removed-content.ts";
+export type { OwnIds } from "./model/draft.ts";
 export { dropUnusedFormats } from "./model/unused-formats.ts";
 export { serializeSchema } from "./schema/schema-option.ts";
 export type * from "./types.ts";

@@ -18,15 +18,7 @@ import type { Draft } from "./model/draft.ts";
 import { countOf, invalidContent, quoted } from "./model/nodes.ts";
 import type { RichNode } from "./model/nodes.ts";
 import { chooseRoot, rootsWithContent } from "./model/roots.ts";
-import type { RootEdit } from "./types.ts";
-
-export interface MarkdownFile {
-  readonly text: string;
-  /** What the document has and the file lacks. */
-  readonly omissions: readonly string[];
-  /** What the file has in another form than the document. */
-  readonly notes: readonly string[];
-}
+import type { MarkdownFile, RootEdit } from "./types.ts";
 
 const FLATTENED = "a table was flattened to one header row, single cells and one paragraph in each";
 

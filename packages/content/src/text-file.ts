@@ -4,11 +4,10 @@ import type * as Y from "yjs";
 import { editRoot } from "./convert.ts";
 import type { EditedRoot } from "./convert.ts";
 import { FRONT_MATTER_ROOT } from "./default-root.ts";
-import type { MarkdownFile } from "./markdown-file.ts";
 import type { Draft } from "./model/draft.ts";
 import { invalidContent, quoted } from "./model/nodes.ts";
 import { chooseRoot, rootsWithContent } from "./model/roots.ts";
-import type { DeltaInsert, RootEdit } from "./types.ts";
+import type { DeltaInsert, MarkdownFile, RootEdit } from "./types.ts";
 
 const DEFAULT_ROOT = "text";
 

@@ -53,6 +53,14 @@ export interface ContentFormats {
 
 export type ContentFormat = keyof ContentFormats;
 
+export interface MarkdownFile {
+  readonly text: string;
+  /** What the document has and the file lacks. */
+  readonly omissions: readonly string[];
+  /** What the file has in another form than the document. */
+  readonly notes: readonly string[];
+}
+
 /** A request to make one root equal to new content. */
 export interface RootEdit {
   readonly root: string | undefined;

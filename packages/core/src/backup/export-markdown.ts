@@ -1,6 +1,6 @@
 /** Exports documents as Markdown files, from the same sources as `export-documents.ts`. */
+import type { MarkdownFile } from "@yarrow/content";
 import { renderFile, renderTextFile } from "@yarrow/content/algorithms";
-import type { MarkdownFile } from "@yarrow/content/algorithms";
 import { loadDoc } from "@yarrow/replica/content";
 import { messageOf } from "../base/errors/error-message.ts";
 import { exportWithFileCounts } from "./export-documents.ts";

@@ -9,7 +9,7 @@
  *    exactly that clock. So an id whose last edit is lost or still under way is not used.
  */
 import { randomInt } from "node:crypto";
-import type { OwnIds } from "@yarrow/content/algorithms";
+import type { OwnIds } from "@yarrow/content";
 import { YarrowError } from "@yarrow/protocol";
 import * as Y from "yjs";
 import type { Cache } from "../base/caches/cache.ts";

@@ -1,6 +1,5 @@
 /** The arguments and results of the tasks in `content-jobs.ts`. */
-import type { RootEdit } from "@yarrow/content";
-import type { RemovedIds } from "@yarrow/content/algorithms";
+import type { RemovedIds, RootEdit } from "@yarrow/content";
 import type { Incarnation } from "@yarrow/protocol";
 import type { ArrivalSequence } from "@yarrow/replica";
 import type { ContentFormat, ContentWarning } from "../../api/content.ts";
