@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { launchBrowser } from "@yarrow/browsers/chromium";
 import { visit } from "@yarrow/notes/test/visitor.ts";
-import { blocks, install, read, soon, startShell, withFreePorts } from "./walkthrough.ts";
+import { blocks, complaintsOf, install, paste, read, soon, startShell, withFreePorts } from "./walkthrough.ts";
 
 test("the tutorial's till lists open orders, shows a refusal, and sells during an outage", async () => {
   const [installation, ...steps] = blocks(
@@ -27,7 +27,9 @@ test("the tutorial's till lists open orders, shows a refusal, and sells during a
     return visitor;
   };
 
-  const { page: till, errors } = await open(/(?<=Open )http\S+/);
+  const first = await open(/(?<=Open )http\S+/);
+  const second = await open(/(?<=Open )http\S+/);
+  const till = first.page;
   const row = (article) => till.locator("li", { hasText: article });
   const expectPrice = (article, price) => soon(() => row(article).innerText()).toContain(`: ${price} `);
   const changePrice = async (article, price) => {
@@ -52,8 +54,14 @@ test("the tutorial's till lists open orders, shows a refusal, and sells during a
 
   await shell.run(cut.code);
   await changePrice("Cake", "18");
-  await order("Coffee", "4");
   await saved();
+  await second.page.getByPlaceholder("Article").click();
+  await paste(second, { "text/plain": "Coffee" });
+  await second.page.keyboard.press("Tab");
+  await second.page.keyboard.type("4\n");
+  await expectPrice("Coffee", "4");
+  await soon(() => second.page.innerText("#status")).toBe("Saved (connected)");
+  await soon(() => second.page.innerText("ul")).toContain("Cake: 18 ");
 
   await shell.run(`export BROWSER=true\n${reconnect.code}`);
   const { page: office } = await open(/http\S+\/console\/#\S+/);
@@ -68,5 +76,8 @@ test("the tutorial's till lists open orders, shows a refusal, and sells during a
   await office.click('#reader [data-action="restore"]');
   await office.click("dialog .primary");
   await expectPrice("Cake", hidden);
-  expect(errors).toEqual([]);
+  for (const user of [first, second]) expect(await complaintsOf(user)).toEqual([]);
+
+  await shell.run("kill $(jobs -p); wait\n");
+  await expect(fetch(till.url())).rejects.toThrow("fetch failed");
 });
