@@ -26,7 +26,12 @@ const HEAD_BYTES = 16;
 
 /** Magic numbers of formats that cannot be imported directly, with advice for each. */
 const OTHERS: readonly (readonly [head: string, advice: string])[] = [
-  ["SQLite format 3\0", "is a backup or a database; import it with: yarrow export - --from FILE | yarrow import -"],
+  [
+    "SQLite format 3\0",
+    "is a SQLite file that cannot be imported directly. " +
+      "If another program wrote it, save each document's Yjs update as NAME.yupdate in a folder, and import the folder. " +
+      "If Yarrow wrote it, use: yarrow export - --from FILE | yarrow import -",
+  ],
   [
     "PK\u0003\u0004",
     "is a zip archive; unpack it, and import the file or folder that was in it. " +

@@ -193,7 +193,9 @@ test("[CLI43, CLI45] an import reads JSON in any layout, encoding and packing th
   expect(await read(saved(Buffer.from(`\uFEFF${lines}`, "utf16le")))).toEqual(names);
   await expect(read(saved(gzipSync(lines).subarray(0, -12)))).rejects.toThrow(/cannot be unpacked/);
   await expect(read(saved(Buffer.from(lines, "latin1")))).rejects.toThrow(/^line 3 of .* not UTF-8/);
-  await expect(read(saved("SQLite format 3\0…"))).rejects.toThrow(/yarrow export - --from/);
+  await expect(read(saved("SQLite format 3\0…"))).rejects.toThrow(
+    /another program .* NAME\.yupdate .* yarrow export - --from/,
+  );
 });
 
 test("[CLI45] an update is base64, or the numbers that JSON makes of bytes", async () => {
