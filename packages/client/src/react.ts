@@ -1,12 +1,16 @@
 /**
- * `@yarrow/client/react`: hooks for documents, collections, files and the outbox. They open nothing during server
- * rendering, or while the client is undefined. They report a closed client, because an error would unmount the page.
+ * `@yarrow/client/react`: hooks for documents, presence, collections, files and the outbox. They open nothing during
+ * server rendering, or while the client is undefined. They report a closed client, because an error would unmount the
+ * page.
  */
 import { useMemo, useSyncExternalStore } from "react";
+import type { Awareness } from "y-protocols/awareness";
 import * as Y from "yjs";
 import type { Client, ClientDocument, ClientError, DocumentState } from "./base/api.ts";
 import { clientClosed, clientError } from "./base/store.ts";
 import type { Collection, CollectionOptions, CollectionState } from "./collection.ts";
+import { isJsonObject } from "./collection/json.ts";
+import type { JsonObject } from "./collection/json.ts";
 import { ROOT, jsonOf } from "./collection/values.ts";
 import type { LiveCollection } from "./collection/views/collection.ts";
 import { openList } from "./collection/views/open-list.ts";
@@ -19,6 +23,7 @@ import { REFUSED_FILE_RETRY_MS } from "./files/limits.ts";
 import { backoffMs } from "./net/peers.ts";
 import { outbox } from "./outbox.ts";
 import type { Outbox, OutboxState } from "./outbox.ts";
+import { StableJson } from "./stable-json.ts";
 
 export interface UseDocument<Value = Record<string, unknown>> extends DocumentState {
   /** The JSON of the root `data`. Undefined until the document is loaded or has content. */
@@ -26,6 +31,28 @@ export interface UseDocument<Value = Record<string, unknown>> extends DocumentSt
   /** Both are undefined in the first render, because a document is opened when the component mounts. */
   readonly document: ClientDocument | undefined;
   readonly doc: Y.Doc | undefined;
+}
+
+export interface UsePresence<Value = Record<string, unknown>> {
+  /** The other tabs and devices that have set any of the fields, including the user's own, in order of `clientId`. */
+  readonly others: readonly Presence<Value>[];
+  /**
+   * Sets fields of this tab's presence, and keeps the rest. `null` clears a field. The fields stay until the document
+   * closes, which can be later than the component unmounts.
+   */
+  readonly setPresence: (fields: { readonly [Field in keyof Value]?: Value[Field] | null | undefined }) => void;
+}
+
+export interface Presence<Value = Record<string, unknown>> {
+  /** The Yjs client id of the tab or device. */
+  readonly clientId: number;
+  /** Its fields, without those that are `null`. Peers do not check them. */
+  readonly value: Partial<Value>;
+}
+
+export interface PresenceOptions<Value = Record<string, unknown>> {
+  /** The fields to read. Changes of other fields do not render the component. Default: all. */
+  readonly fields?: readonly (keyof Value & string)[] | undefined;
 }
 
 export interface UseCollection<Value = Record<string, unknown>>
@@ -47,6 +74,8 @@ interface Source<Snapshot> {
   /** For server rendering and hydration, if that differs. */
   readonly readOnServer?: () => Snapshot;
 }
+
+type SharedType = Parameters<typeof useJson>[0];
 
 interface SharedCollection {
   readonly collection: LiveCollection;
@@ -79,6 +108,36 @@ export function useDocument<Value = Record<string, unknown>>(
 ): UseDocument<Value> {
   const { subscribe, read } = useMemo(() => documentSource(client, name), [client, name]);
   return useSyncExternalStore(subscribe, read, read) as UseDocument<Value>;
+}
+
+/**
+ * Gives the JSON of a Yjs type, such as `doc?.getMap("nodes")`, and renders the component when that changes. Parts that
+ * have not changed keep their identity, so do not modify them. Text and XML become strings, and bytes and subdocuments
+ * stay as they are. Without a type, it gives undefined.
+ */
+// oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- the caller names the content, as in the other hooks
+export function useJson<Value = Record<string, unknown>>(
+  type: Pick<Y.AbstractType<unknown>, "toJSON" | "observeDeep" | "unobserveDeep"> | null | undefined,
+): Value | undefined {
+  const { subscribe, read } = useMemo(() => jsonSource(type), [type]);
+  return useSyncExternalStore(subscribe, read, read) as Value | undefined;
+}
+
+/**
+ * Keeps a document open while the component is mounted, and gives the presence (Yjs awareness) of its other users.
+ * `setPresence` and unchanged parts of `others` keep their identity between renders, and the options need not.
+ */
+export function usePresence<Value = Record<string, unknown>>(
+  client: Client | null | undefined,
+  name: string,
+  options?: PresenceOptions<NoInfer<Value>>,
+): UsePresence<Value> {
+  const fields = options?.fields;
+  const { subscribe, read } = useMemo(
+    () => presenceSource(client, name, fields),
+    [client, name, JSON.stringify(fields)],
+  );
+  return useSyncExternalStore(subscribe, read, read) as UsePresence<Value>;
 }
 
 /**
@@ -148,6 +207,94 @@ function documentSource(client: Client | null | undefined, name: string): Source
     };
   };
   return { subscribe, read: () => snapshot };
+}
+
+function jsonSource(type: SharedType): Source<unknown> {
+  const json = new StableJson();
+  let snapshot = type ? json.of(type) : undefined;
+  const subscribe = (changed: () => void): (() => void) => {
+    if (!type) return () => {};
+    const update = (): void => {
+      snapshot = json.of(type);
+      changed();
+    };
+    const edited = (_events: unknown, { changedParentTypes }: Y.Transaction): void => {
+      json.invalidate(changedParentTypes.keys());
+      update();
+    };
+    type.observeDeep(edited);
+    // The type may have changed since the render.
+    json.invalidateAll();
+    update();
+    return () => type.unobserveDeep(edited);
+  };
+  return { subscribe, read: () => snapshot };
+}
+
+function presenceSource(
+  client: Client | null | undefined,
+  name: string,
+  fields: readonly string[] | undefined,
+): Source<UsePresence> {
+  const json = new StableJson();
+  let awareness: Awareness | undefined;
+  /** A child's effect runs before this hook has opened the document. */
+  let own: JsonObject = {};
+  const setPresence = (changes: JsonObject): void => {
+    own = { ...own, ...changes };
+    if (awareness) setFields(awareness, changes);
+  };
+  let byId = {};
+  let snapshot: UsePresence = { others: [], setPresence };
+  const subscribe = (changed: () => void): (() => void) => {
+    const show = (others: Record<number, Presence>): void => {
+      const next = json.of(others, byId) as typeof others;
+      if (next === byId) return;
+      byId = next;
+      snapshot = { others: Object.values(next), setPresence };
+      changed();
+    };
+    if (!isOpen(client)) {
+      show({});
+      return () => {};
+    }
+    const document = client.open(name);
+    const opened = document.provider.awareness;
+    if (opened !== awareness) setFields(opened, own);
+    awareness = opened;
+    const update = (): void => show(othersOf(opened, fields));
+    const end = (): void => {
+      opened.off("change", update);
+      show({});
+    };
+    opened.on("change", update);
+    // Destroying it reports one more change, and leaves the others' states in it.
+    opened.on("destroy", end);
+    update();
+    return () => {
+      opened.off("change", update);
+      opened.off("destroy", end);
+      document.close();
+    };
+  };
+  return { subscribe, read: () => snapshot };
+}
+
+function setFields(awareness: Awareness, fields: JsonObject): void {
+  const state = awareness.getLocalState();
+  // A tab without a state has left the document, and must not appear again.
+  if (state && Object.keys(fields).length) awareness.setLocalState({ ...state, ...fields });
+}
+
+function othersOf(awareness: Awareness, fields: readonly string[] | undefined): Record<number, Presence> {
+  const others: Record<number, Presence> = {};
+  for (const [clientId, state] of awareness.getStates()) {
+    // Another client can send any JSON.
+    if (clientId === awareness.clientID || !isJsonObject(state)) continue;
+    const set = Object.entries(state).filter(([field, value]) => value !== null && (fields?.includes(field) ?? true));
+    if (set.length) others[clientId] = { clientId, value: Object.fromEntries(set) };
+  }
+  return others;
 }
 
 function refusedSource(reason: ClientError): Source<UseCollection<unknown>> {

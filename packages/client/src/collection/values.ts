@@ -106,7 +106,7 @@ function stringifyObject(value: object, depth: number): string {
 }
 
 /** Yjs converts XML recursively. A record that is too deep for that must not stop the collection. */
-function textOf(type: { toJSON(): unknown }): unknown {
+export function textOf(type: { toJSON(): unknown }): unknown {
   try {
     return type.toJSON();
   } catch {
