@@ -175,7 +175,11 @@ export const COMMON_LIMITS: Readonly<Record<string, readonly (readonly [what: st
   ],
   Loading: [
     ["Duration of a [`load`](loading.md) call", "{LOAD_TIMEOUT_MS}, and as long in the queue"],
-    ["Calls of `load`", "{LOADS_RUNNING_MAX} running, {LOADS_WAITING_MAX} waiting"],
+    [
+      "Duration of a response from `--load-url`",
+      "{LOAD_TIMEOUT_MS} without a byte, or {LOAD_TRICKLE_MS} for each {REQUEST_PROGRESS_BYTES}",
+    ],
+    ["Calls of `load`", "{LOADS_RUNNING_MAX} running in their first minute, {LOADS_WAITING_MAX} waiting"],
     ["Duration of a `store` call", "{LOAD_TIMEOUT_MS}"],
     ["A deletion's wait for a silent database", "{DATABASE_SILENCE_MS}"],
     ["Calls of `store` within deletions", "{REMOVALS_RUNNING_MAX} running"],

@@ -3,7 +3,7 @@ import { abortWith } from "@yarrow/client/wire";
 import { YarrowError } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import type { Replica } from "@yarrow/replica";
-import type { Load, LoadQuestion, Store } from "../../api/load.ts";
+import type { Load, LoadAnswer, LoadQuestion, Store } from "../../api/load.ts";
 import type { Counters } from "../../base/monitoring/counters.ts";
 import { HookErrors, hookErrorMessage } from "../../base/monitoring/hook-errors.ts";
 import { HookHealth } from "../../base/monitoring/hook-health.ts";
@@ -15,6 +15,7 @@ import type { HandleHost } from "../../documents/document-handle.ts";
 import type { Writer } from "../../documents/writer.ts";
 import { LOAD_TIMEOUT_MS, REVISION_LENGTH_MAX } from "./load-limits.ts";
 import { LoadMemory } from "./load-memory.ts";
+import { abortIfStalled } from "./load-progress.ts";
 import { withWaiting } from "./loaded-update.ts";
 import type { Converters } from "./loaded-update.ts";
 import { formatOf, hasInvalidRevision, isConverted, refusalOf, rowOf, stateOf } from "./row.ts";
@@ -69,6 +70,7 @@ export interface Asking {
 /** The reason with which a call is aborted when its answer is no longer needed. */
 export const ARRIVED: Error = new Error("the document has arrived");
 
+const NOT_ASKED = `the application could not be asked within ${LOAD_TIMEOUT_MS / 1_000} s`;
 const NO_REVISION = `with store, the answer needs a revision: a number, or a string of up to ${REVISION_LENGTH_MAX} characters`;
 const INVALID_REVISION = `a revision must be a number, or a string of up to ${REVISION_LENGTH_MAX} characters`;
 
@@ -94,9 +96,7 @@ export class HookCalls {
   ): Promise<void> {
     const { hook, host, replica, counters } = this.#parts;
     const { signal } = abort;
-    const expire = (detail: string): NodeJS.Timeout =>
-      setTimeout(() => abort.abort(new Error(`${detail} within ${LOAD_TIMEOUT_MS / 1_000} s`)), LOAD_TIMEOUT_MS);
-    let timer = expire("the application could not be asked");
+    const queueTimer = setTimeout(() => abort.abort(new Error(NOT_ASKED)), LOAD_TIMEOUT_MS);
     let wasAsked = false;
     let refusal: string | undefined;
     const memory = new LoadMemory(signal);
@@ -104,11 +104,9 @@ export class HookCalls {
       if ((await prepare?.()) === false) return;
       // The slot also covers the conversion, so that no further content is asked for while this load waits for memory.
       await hook.slots.run(async () => {
-        clearTimeout(timer);
-        timer = expire("no answer");
+        clearTimeout(queueTimer);
         wasAsked = true;
-        const answer = await unlessAborted((async () => hook.load({ ...question, signal }))(), signal);
-        clearTimeout(timer);
+        const answer = await this.#call(question, abort);
         refusal = refusalOf(answer);
         if (refusal !== undefined || (isOnlyForBytes && isConverted(answer))) return;
         this.#hasReturnedBytes ||= formatOf(answer) === "update";
@@ -130,7 +128,7 @@ export class HookCalls {
       }
       throw error;
     } finally {
-      clearTimeout(timer);
+      clearTimeout(queueTimer);
       memory.release();
     }
     if (refusal !== undefined) throw new YarrowError("YARROW_LOAD_REFUSED", refusal);
@@ -165,11 +163,10 @@ export class HookCalls {
   /** The application's Yjs state of a document, if it has one. It takes no slot, because `ask` may be holding the last. */
   async peek(name: string, aborted: AbortSignal): Promise<Uint8Array | undefined> {
     const ended = new AbortController();
-    const release = abortWith(ended, aborted, AbortSignal.timeout(LOAD_TIMEOUT_MS));
-    const { signal } = ended;
-    const memory = new LoadMemory(signal);
+    const release = abortWith(ended, aborted);
+    const memory = new LoadMemory(ended.signal);
     try {
-      const answer = await unlessAborted((async () => this.#parts.hook.load({ name, reload: true, signal }))(), signal);
+      const answer = await this.#call({ name, reload: true }, ended);
       if (formatOf(answer) !== "update") return undefined;
       const loaded = stateOf(await rowOf(this.#parts, name, answer, memory));
       return loaded && withWaiting(loaded);
@@ -186,6 +183,16 @@ export class HookCalls {
   close(): void {
     this.#isClosed = true;
     this.#health.close();
+  }
+
+  async #call(question: Omit<LoadQuestion, "signal">, abort: AbortController): Promise<LoadAnswer> {
+    const { signal } = abort;
+    const stopWatching = abortIfStalled(abort);
+    try {
+      return await unlessAborted((async () => this.#parts.hook.load({ ...question, signal }))(), signal);
+    } finally {
+      stopWatching();
+    }
   }
 
   /** This is no failure, because a `store` without a condition needs no revision. */

@@ -13,6 +13,7 @@ import {
 import { decodeSavedText } from "../../base/text/text-decoding.ts";
 import { defaultAuthorities } from "../../base/network/trusted-authorities.ts";
 import { LoadMemory } from "./load-memory.ts";
+import { reportProgress } from "./load-progress.ts";
 
 export const REVISION_HEADER = "yarrow-revision";
 
@@ -27,6 +28,7 @@ export function loadByUrl({ url, secret }: { readonly url: string; readonly secr
   return async ({ name, reload, signal }) => {
     const message = { type: "document.load", data: { name, reload } };
     const response = await postSigned(endpoint, message, defaultAuthorities(), signal);
+    reportProgress(signal, 0);
     const revision = response.headers.get(REVISION_HEADER) ?? undefined;
     const row = revision === undefined ? {} : { revision };
     if (response.status === 204) return revision === undefined ? "empty" : { format: "empty", revision };
@@ -39,7 +41,10 @@ export function loadByUrl({ url, secret }: { readonly url: string; readonly secr
       throw new Error(problem);
     }
     const bytesMax = type === UPDATE ? DOCUMENT_BYTES_MAX : CONTENT_BYTES_MAX;
-    const body = await readResponse(response, bytesMax, async (bytes) => LoadMemory.of(signal)?.grow(bytes));
+    const body = await readResponse(response, bytesMax, async (bytes) => {
+      reportProgress(signal, bytes);
+      await LoadMemory.of(signal)?.grow(bytes);
+    });
     if (body.length === 0) throw new Error("the response is empty; answer 204 for a document without content");
     if (type === UPDATE) return { format: "update", content: body, ...row };
     const root = response.headers.get("yarrow-root") ?? undefined;

@@ -4,8 +4,10 @@
 export const LOADS_RUNNING_MAX = 16;
 /** Documents of one replica that may be loading or queued. Further loads fail at once. */
 export const LOADS_WAITING_MAX = 10_000;
-/** The time for the application's answer, and separately for the wait until it is asked. */
+/** How long the application may be silent, and separately how long a load may wait until the application is asked. */
 export const LOAD_TIMEOUT_MS = 30_000;
+/** The response of a load URL must grow by `REQUEST_PROGRESS_BYTES` in this time, as an upload must. */
+export const LOAD_TRICKLE_MS = 300_000;
 /** A name is loaded again no sooner than this after a failure, because some providers reconnect ten times a second. */
 export const LOAD_RETRY_MS = 1_000;
 /** Time between the empty messages that tell a waiting `@yarrow/client` that the peer does not hang. */

@@ -6,12 +6,16 @@ import { performance } from "../../base/time/performance.ts";
 import type { Slots } from "../../base/concurrency/shared-slots.ts";
 import type { LoadHook } from "../loading/hook-calls.ts";
 import { DATABASE_SILENCE_MS } from "../loading/load-limits.ts";
+import { onProgress } from "../loading/load-progress.ts";
 
 interface OpenCall {
   /** Removals have slots of their own, so answers to stores do not show that a deletion's wait will end. */
   readonly kind: "load" | "store" | "removal";
   readonly name: string;
-  /** Its start, or the latest answer to an earlier call, behind which it may have waited for a connection. */
+  /**
+   * Its start, the latest bytes of its answer, or the latest answer to an earlier call, behind which it may have waited
+   * for a connection.
+   */
   sinceMs: number;
 }
 
@@ -58,9 +62,11 @@ export class SilenceWatch {
     const leave = (): void => void this.#open.delete(call);
     this.#open.add(call);
     signal.addEventListener("abort", leave);
+    const stopListening = onProgress(signal, () => (call.sinceMs = performance.now()));
     try {
       return await ask();
     } finally {
+      stopListening();
       this.#answered(call);
       signal.removeEventListener("abort", leave);
       leave();
