@@ -16,6 +16,7 @@ export { ARCHIVE_KEEP_MS_MIN } from "./archive/archive-limits.ts";
 export { assertNew, assertNoFolder } from "./backup/assert-new.ts";
 export { BACKUP_SET_INDEX, backupInSet, isBackupSet, restoreTogether, storedReplicas } from "./backup/stored-spaces.ts";
 export { removeAsync, removeSync, renameAsync, renameSync } from "./base/files/held-files.ts";
+export { openFile } from "./base/files/open-file.ts";
 export { replaceFile, syncFolder, writeSecretFile } from "./base/files/private-file.ts";
 export { restrictAccess } from "./base/files/windows-access.ts";
 export { windowsPathProblem } from "./base/files/windows-path.ts";

@@ -2,8 +2,10 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";
-import { createPeer } from "@yarrow/core";
+import { pathToFileURL } from "node:url";
+import { createPeer, restoreArchive, settled } from "@yarrow/core";
 import { connect as connectClient } from "@yarrow/core/client";
+import { addFile, uploads } from "@yarrow/core/client/files";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
 
@@ -32,6 +34,22 @@ draft.doc.getText("body").insert(0, "saved");
 await draft.saved();
 assert.equal((await here.show("draft")).roots.body.value, "saved");
 client.close();
+
+// A resumable upload and an archive in a folder sync their files through handles, which Yarn's Plug'n'Play replaces.
+const url = pathToFileURL("archive").href;
+const authorize = () => ({ user: "ann", access: "write" });
+const office = await createPeer({ data: "./office", listen: "127.0.0.1:0", authorize, archive: { url } });
+await office.write("notes", "archived", { format: "text" });
+const device = connectClient({ peers: [office.url], token: "ann" });
+addFile(device, "notes", new Blob([new Uint8Array(200_000)]));
+const late = setTimeout(() => assert.fail("the upload does not end"), 120_000);
+await uploads(device).saved();
+clearTimeout(late);
+device.close();
+assert.equal((await office.files("notes")).length, 1);
+await settled([office], { timeoutMs: 120_000 });
+await office.close();
+assert.equal((await restoreArchive(url, "./restored")).documents.alive, 1);
 
 // The bundled AWS SDK fetches a role's keys, with which the archive's thread then signs an upload.
 const upload = Promise.withResolvers();

@@ -6,7 +6,7 @@ import assert from "node:assert";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
-import { mkdir, open, writeFile } from "node:fs/promises";
+import { mkdir, writeFile } from "node:fs/promises";
 import type { FileHandle } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { gzipSync } from "node:zlib";
@@ -14,6 +14,7 @@ import { YarrowError } from "@yarrow/core";
 import type { DocumentState } from "@yarrow/core";
 import {
   assertNoFolder,
+  openFile,
   restrictAccess,
   windowsPathProblem,
   removeAsync,
@@ -228,7 +229,7 @@ export function fileNameOf(name: string): string {
 }
 
 function openPrivate(file: string): Promise<FileHandle> {
-  return open(file, "w", 0o600);
+  return openFile(file, "w", 0o600);
 }
 
 function appendLine(file: FileHandle, line: ExportLine): Promise<void> {

@@ -4,11 +4,12 @@
  */
 import { randomBytes } from "node:crypto";
 import fs from "node:fs";
-import { mkdir, open, stat } from "node:fs/promises";
+import { mkdir, stat } from "node:fs/promises";
 import path from "node:path";
 import { YarrowError } from "@yarrow/protocol";
 import { removeAsync, removeSync, renameAsync } from "../base/files/held-files.ts";
 import { messageOf } from "../base/errors/error-message.ts";
+import { openFile } from "../base/files/open-file.ts";
 import { syncFolder } from "../base/files/private-file.ts";
 import { assertNew } from "./assert-new.ts";
 import type { BackupProgress } from "../api/backup.ts";
@@ -140,7 +141,7 @@ export async function fetchBackup({ bytes, size, file, force, onProgress }: Fetc
   const partial = `${file}.${randomBytes(4).toString("hex")}.partial`;
   try {
     assertNew(file, force);
-    await using target = await open(partial, "wx", 0o600);
+    await using target = await openFile(partial, "wx", 0o600);
     let done = 0;
     for await (const chunk of bytes) {
       await target.appendFile(chunk);

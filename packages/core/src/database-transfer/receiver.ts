@@ -14,6 +14,7 @@ import type { ReplicaConfig } from "@yarrow/replica";
 import { backupSlots, runInBackupThread } from "../backup/run-backup.ts";
 import { messageOf } from "../base/errors/error-message.ts";
 import { renameSync } from "../base/files/held-files.ts";
+import { openFile } from "../base/files/open-file.ts";
 import { performance } from "../base/time/performance.ts";
 import { createDataFolder, createPrivateFolder, giveToOwner, syncFolder } from "../base/files/private-file.ts";
 import { PROJECTION_FILE } from "../features/query/projection-schema.ts";
@@ -125,7 +126,7 @@ async function receiveFiles(incoming: Incoming, staging: string): Promise<number
 }
 
 async function receiveFile(incoming: Incoming, name: string, bytes: number): Promise<void> {
-  await using file = await fs.promises.open(name, "wx", 0o600);
+  await using file = await openFile(name, "wx", 0o600);
   let unsynced = 0;
   for (let left = bytes; left > 0;) {
     const frame = await incoming.next();

@@ -1,9 +1,9 @@
 /** Finds and reads the Markdown files of a folder. It holds only the listings of the folders that it is in. */
 import { constants } from "node:fs";
 import type { Dirent } from "node:fs";
-import { open, readdir } from "node:fs/promises";
+import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { MARKDOWN_FILE_BYTES_MAX, decodeSavedText, messageOf } from "@yarrow/core/command";
+import { MARKDOWN_FILE_BYTES_MAX, decodeSavedText, messageOf, openFile } from "@yarrow/core/command";
 import { formatBytes } from "../../terminal/quantity.ts";
 import { isStray } from "../read-import.ts";
 import { isMarkdown, partOf } from "./file-names.ts";
@@ -25,7 +25,7 @@ export function walkFolder(folder: string, prefix: string): AsyncGenerator<Folde
 /** Returns the text with line feeds. The message of an error says why the file cannot be imported. */
 export async function readMarkdown(path: string): Promise<string> {
   // The file may have been replaced since its folder was listed.
-  await using file = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW);
+  await using file = await openFile(path, constants.O_RDONLY | constants.O_NOFOLLOW);
   if ((await file.stat()).size > SAVED_BYTES_MAX) throw tooLarge();
   const { text, isGarbled } = decodeSavedText(await file.readFile());
   if (isGarbled) {

@@ -1,10 +1,10 @@
 /** Creates files and folders durably and with owner-only permissions, as the data folder requires. */
 import { randomBytes } from "node:crypto";
 import fs from "node:fs";
-import { open } from "node:fs/promises";
 import path from "node:path";
 import { YarrowError } from "@yarrow/protocol";
 import { removeSync, renameSync } from "./held-files.ts";
+import { openFile } from "./open-file.ts";
 import { usableDataFolder, usablePath } from "./windows-path.ts";
 import { OPEN_UNSHARED, restrictAccess } from "./windows-access.ts";
 import { messageOf } from "../errors/error-message.ts";
@@ -161,7 +161,7 @@ export function syncFolder(folder: string): void {
 export async function syncFolderAsync(folder: string): Promise<void> {
   if (!CAN_SYNC_FOLDERS) return;
   try {
-    await using opened = await open(folder, "r");
+    await using opened = await openFile(folder, "r");
     await opened.sync();
   } catch (error) {
     rethrowDiskFailure(error);

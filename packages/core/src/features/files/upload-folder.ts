@@ -5,10 +5,11 @@
  */
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, statSync, truncateSync } from "node:fs";
-import { mkdir, open, readFile, readdir, stat, truncate, writeFile } from "node:fs/promises";
+import { mkdir, readFile, readdir, stat, truncate, writeFile } from "node:fs/promises";
 import type { FileHandle } from "node:fs/promises";
 import { join } from "node:path";
 import { removeAsync, removeSync, renameAsync } from "../../base/files/held-files.ts";
+import { openFile } from "../../base/files/open-file.ts";
 import { giveToOwner } from "../../base/files/private-file.ts";
 import { PIECE_BYTES } from "../../companions/stored-file.ts";
 import type { FileSource } from "./spool.ts";
@@ -66,7 +67,7 @@ export class UploadFolder {
   /** Opens an upload's bytes for appending at its offset. Returns undefined if some of them have been deleted. */
   async open({ key, offset }: UploadRecord): Promise<FileHandle | undefined> {
     if (!this.exists || !(await this.#hasBytes(key, offset))) return undefined;
-    const file = await open(this.#file(key, "part"), "a+", 0o600);
+    const file = await openFile(this.#file(key, "part"), "a+", 0o600);
     try {
       // Windows cannot truncate through a handle that appends.
       await truncate(this.#file(key, "part"), offset);
