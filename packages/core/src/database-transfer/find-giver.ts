@@ -80,7 +80,7 @@ async function ask(search: Search, url: string, turn: number): Promise<Offer> {
   const dialled = await attempt.open(await credentials.tls.options());
   if ("code" in dialled) throw new Error(signal.aborted ? "no answer in time" : explain(dialled, attempt));
   const { webSocket, response } = dialled;
-  const incoming = new Incoming(webSocket, options.delays.transferStallMs);
+  const incoming = new Incoming(webSocket, response.socket, options.delays.transferStallMs);
   try {
     const verdict = await guard.outgoing(url, response, proxy !== undefined);
     const offer = await incoming.next();

@@ -17,6 +17,7 @@ import { runInBackupThread } from "../backup/run-backup.ts";
 import type { Delays } from "../base/time/delays.ts";
 import { messageOf } from "../base/errors/error-message.ts";
 import { removeAsync } from "../base/files/held-files.ts";
+import { openFile } from "../base/files/open-file.ts";
 import { CLOSE_TIMEOUT_MS } from "../base/limits.ts";
 import type { LogLine } from "../base/monitoring/log.ts";
 import { Slots } from "../base/concurrency/shared-slots.ts";
@@ -34,6 +35,7 @@ import { TRANSFER_CHUNK_BYTES, TRANSFER_MS_MAX, TRANSFER_QUEUE_MS_MAX, TRANSFER_
 import { TRANSFER_FILES, TRANSFER_VERSION } from "./messages.ts";
 import type { TransferMessage, TransferRequest } from "./messages.ts";
 import { stagingFolder } from "./staging.ts";
+import { BEATS_PER_STALL, watchStall } from "./stall.ts";
 import { isAuthenticatedWriter } from "./trust.ts";
 import type { WriteCopy } from "./write-copy.ts";
 
@@ -66,10 +68,7 @@ interface Transfer extends Asked {
   readonly abort: (reason: string) => void;
 }
 
-const CLOSE_NORMAL = 1000;
 const CLOSE_TRY_LATER = 1013;
-/** The signs of life within the receiver's stall timeout. */
-const BEATS_PER_STALL = 10;
 const BUSY = "it is busy with another transfer";
 
 /** A transfer is aborted before it would lose its slot. */
@@ -142,17 +141,18 @@ export class TransferGiver {
     try {
       const clusterId = store.syncs.peek(() => store.readClusterId())!;
       const statements = credentials.statements.shown().map((bytes) => Buffer.from(bytes).toString("base64url"));
+      // This asks the receiver to report its progress.
+      webSocket.ping();
       await this.#send(transfer, { type: "offer", clusterId, statements });
       const bytes = await this.#inTurn(transfer);
       this.#throwIfObstructed(transfer);
       await this.#send(transfer, { type: "end" });
-      // The receiver may still be reading from a slow line, so the socket is not destroyed before it has had the time.
-      close(webSocket, CLOSE_NORMAL, "", options.delays.transferStallMs);
+      leaveOpenWhileRead(webSocket, options.delays.transferStallMs);
       const fields = { address: verdict.source, bytes };
       options.log({ level: "info", message: "sent a copy of the databases to a new peer", fields });
     } catch (error) {
       const reason = messageOf(signal.aborted ? signal.reason : error);
-      close(webSocket, CLOSE_TRY_LATER, reason, CLOSE_TIMEOUT_MS);
+      giveUp(webSocket, reason);
       const fields = { address: verdict.source, reason };
       options.log({ level: "warn", message: "a database transfer to a new peer was aborted", fields });
     } finally {
@@ -215,7 +215,7 @@ export class TransferGiver {
   }
 
   async #sendFile(transfer: Transfer, name: string): Promise<void> {
-    await using file = await fs.promises.open(path.join(this.#staging, name), "r");
+    await using file = await openFile(path.join(this.#staging, name), "r");
     const { size } = await file.stat();
     await this.#send(transfer, { type: "file", name, bytes: size });
     const buffer = Buffer.alloc(TRANSFER_CHUNK_BYTES);
@@ -230,16 +230,16 @@ export class TransferGiver {
   /** Resolves when the socket has taken the frame, so at most one is buffered. */
   async #send({ webSocket, signal, abort }: Transfer, frame: TransferMessage | Buffer): Promise<void> {
     signal.throwIfAborted();
-    const stall = setTimeout(
-      () => abort("the receiver has stopped reading"),
-      this.#parts.options.delays.transferStallMs,
+    const { transferStallMs } = this.#parts.options.delays;
+    const stopWatching = watchStall(webSocket, "pong", transferStallMs, () =>
+      abort("the receiver has stopped reading"),
     );
     const sent = new Promise<void>((resolve, reject) => {
       webSocket.send(Buffer.isBuffer(frame) ? frame : JSON.stringify(frame), (error) =>
         error ? reject(error) : resolve(),
       );
     });
-    await unlessAborted(sent, signal).finally(() => clearTimeout(stall));
+    await unlessAborted(sent, signal).finally(stopWatching);
   }
 
   /** Keeps the receiver waiting for as long as there is progress. */
@@ -264,8 +264,19 @@ async function sizeOf(folder: string, names: readonly string[]): Promise<number>
   return found.reduce((sum, one) => sum + (one.status === "fulfilled" ? one.value.size : 0), 0);
 }
 
-function close(webSocket: WebSocket, code: number, reason: string, timeoutMs: number): void {
-  webSocket.close(code, truncateReason(reason));
+/** The last frames may wait long in the buffers of a slow line. The receiver closes the connection once it has them. */
+function leaveOpenWhileRead(webSocket: WebSocket, stallMs: number): void {
+  const stopWatching = watchStall(webSocket, "pong", stallMs, () => webSocket.terminate());
+  webSocket.once("close", stopWatching);
+  terminateAfter(webSocket, TRANSFER_MS_MAX);
+}
+
+function giveUp(webSocket: WebSocket, reason: string): void {
+  webSocket.close(CLOSE_TRY_LATER, truncateReason(reason));
+  terminateAfter(webSocket, CLOSE_TIMEOUT_MS);
+}
+
+function terminateAfter(webSocket: WebSocket, timeoutMs: number): void {
   const timer = setTimeout(() => webSocket.terminate(), timeoutMs).unref();
   webSocket.once("close", () => clearTimeout(timer));
 }

@@ -20,7 +20,7 @@ export interface TransferRequest {
   readonly wantsProjection: boolean;
 }
 
-/** The giver's text frames. The receiver sends nothing. */
+/** The giver's text frames. The receiver sends only pongs. */
 export type TransferMessage =
   /** `statements` are the giver's own membership statements, in base64url. */
   | { readonly type: "offer"; readonly clusterId: ClusterId; readonly statements: readonly string[] }
