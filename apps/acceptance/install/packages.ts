@@ -1,7 +1,7 @@
 /**
  * End-to-end test of the published package: packs it, inspects it, installs it into empty folders and uses it there.
  *
- * By default it tries the two install methods that differ most. `--everywhere` tries every documented package manager.
+ * By default it tries the install methods that differ most. `--everywhere` tries every documented package manager.
  * With the paths of the packed core and client, it tests those instead of packing.
  */
 import { mkdtempSync, rmSync } from "node:fs";
@@ -13,6 +13,7 @@ import { HOSTS, installHosts } from "./packages/hosts.ts";
 import { inspect } from "./packages/inspect.ts";
 import { INSTALL_METHODS, checkTypes, commit, installAndUse, pack } from "./packages/install.ts";
 import { run } from "@yarrow/testing/run";
+import { RUNTIMES, installRuntimes, useOnRuntime } from "./runtimes/runtimes.ts";
 import { smokeTest } from "./smoke/smoke-test.ts";
 
 /** The oldest supported release and the newest, as versions of the npm package `node`. */
@@ -51,6 +52,7 @@ try {
     ),
     ...installs,
     useInHosts(sources.file),
+    useOnRuntimes([sources.file, client]),
   ]);
 } finally {
   rmSync(folder, { recursive: true, force: true });
@@ -66,6 +68,14 @@ async function useInHosts(packed: Promise<string>): Promise<void> {
       run(["env", "-u", "YARROW_TEST_WINDOWS_NODE", ...node, join(import.meta.dirname, "smoke.ts"), tarball], folder),
     );
     await report(`the smoke test on Node.js ${version}`, tested);
+  }
+}
+
+async function useOnRuntimes(packed: readonly Promise<string>[]): Promise<void> {
+  const installed = Promise.all(packed).then((tarballs) => installRuntimes(join(folder, "runtimes"), tarballs));
+  for (const runtime of RUNTIMES) {
+    const tested = installed.then((consumer) => useOnRuntime(runtime, consumer));
+    await report(`the smoke test on ${runtime.name} ${runtime.version}`, tested);
   }
 }
 

@@ -9,7 +9,6 @@ import type { Socket } from "node:net";
 import { connect } from "node:tls";
 import type { ConnectionOptions } from "node:tls";
 import { LINK_SUBPROTOCOL } from "@yarrow/protocol";
-import { WebSocket } from "ws";
 import { ignoreSocketError } from "../base/network/http-messages.ts";
 import {
   DIAL_ADDRESS_TIMEOUT_MS,
@@ -18,6 +17,7 @@ import {
   LINK_SOCKET_FRAME_BYTES_MAX,
 } from "../base/limits.ts";
 import type { Authorities } from "../base/network/trusted-authorities.ts";
+import { WebSocket } from "../base/network/ws-library.ts";
 import { peerKeyOf } from "../members/peer-tls.ts";
 import type { PeerTlsOptions } from "../members/peer-tls.ts";
 import { answerFailure, describeFailure, DialError, rejectsTls, TIMED_OUT } from "./dial-failure.ts";

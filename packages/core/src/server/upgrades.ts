@@ -10,7 +10,6 @@ import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { CHANNELS_SUBPROTOCOL } from "@yarrow/client/wire";
 import { LINK_SUBPROTOCOL } from "@yarrow/protocol";
-import { WebSocketServer } from "ws";
 import type { WebSocket } from "ws";
 import {
   answerJson,
@@ -20,6 +19,7 @@ import {
   ignoreSocketError,
   targetOf,
 } from "../base/network/http-messages.ts";
+import { WebSocketServer } from "../base/network/ws-library.ts";
 import { LINK_SOCKET_FRAME_BYTES_MAX, SESSION_FRAME_BYTES_MAX } from "../base/limits.ts";
 import type { AskingRequest } from "../api/auth.ts";
 import { inTurn } from "../base/concurrency/turns.ts";

@@ -4,12 +4,12 @@
  * large message counts against the upload budget while it arrives.
  */
 import type { Duplex, Writable } from "node:stream";
-import { WebSocket } from "ws";
 import { nextTurn } from "../base/time/background.ts";
 import { CLOSE_TIMEOUT_MS, SESSION_ANSWERS_UNREAD_MAX, SESSION_BUFFER_BYTES_MAX } from "../base/limits.ts";
 import { inTurn } from "../base/concurrency/turns.ts";
 import { UPLOAD_SMALL_BYTES, uploads } from "../base/memory/upload-budget.ts";
 import type { Upload, UploadRefusal } from "../base/memory/upload-budget.ts";
+import { WebSocket } from "../base/network/ws-library.ts";
 import { FrameGate } from "./frame-gate.ts";
 import type { ReadMode } from "./frame-gate.ts";
 import { CLOSE_TOO_LARGE, CLOSE_TRY_LATER } from "./rejections.ts";

@@ -2,11 +2,14 @@
  * The child process that runs SQL queries, one at a time. It exits with its parent and has no state, so it can be killed
  * at any time.
  */
+import { createReadStream, createWriteStream } from "node:fs";
 import { Socket } from "node:net";
 import os from "node:os";
+import type { Readable, Writable } from "node:stream";
 import { ANSWERS_DESCRIPTOR, JOBS_DESCRIPTOR, pipeChannel, serveJobs } from "../base/threads/child-channel.ts";
 import type { Send } from "../base/threads/child-channel.ts";
 import { privateBytesOf } from "../base/memory/memory-limit.ts";
+import { RUNTIME } from "../base/runtime.ts";
 import { startThread } from "../base/threads/start-thread.ts";
 import { QUERY_MEMORY_BYTES_MAX } from "../features/query/query-limits.ts";
 import { runQuery } from "../features/query/run-query.ts";
@@ -40,8 +43,25 @@ let niceness = 0;
 if (privateBytesOf(process.pid) === 0) startWatchdog();
 lowerPriority(NICENESS.start);
 
-const jobs = new Socket({ fd: JOBS_DESCRIPTOR, writable: false }).on("close", () => process.exit());
-serveJobs(answer, pipeChannel(jobs, new Socket({ fd: ANSWERS_DESCRIPTOR, readable: false })));
+const { jobs, answers } = openPipes();
+jobs.on("close", () => process.exit());
+serveJobs(answer, pipeChannel(jobs, answers));
+
+/**
+ * Bun cannot write to a socket that is made from a descriptor. Elsewhere sockets are better, because the read of a file
+ * stream blocks a thread of the pool, which can delay the exit.
+ */
+function openPipes(): { readonly jobs: Readable; readonly answers: Writable } {
+  if (RUNTIME === "bun")
+    return {
+      jobs: createReadStream("", { fd: JOBS_DESCRIPTOR }),
+      answers: createWriteStream("", { fd: ANSWERS_DESCRIPTOR }),
+    };
+  return {
+    jobs: new Socket({ fd: JOBS_DESCRIPTOR, writable: false }),
+    answers: new Socket({ fd: ANSWERS_DESCRIPTOR, readable: false }),
+  };
+}
 
 /** Call it before lowering the priority. On Linux a thread keeps its initial one, and this must run on a busy machine. */
 function startWatchdog(): void {

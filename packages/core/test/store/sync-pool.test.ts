@@ -8,6 +8,7 @@ import { temporaryFolder } from "../peers.ts";
 
 const POOL = new URL("../../src/store/durability/sync-pool.ts", import.meta.url).href;
 const START_POOL = 'process.getBuiltinModule("node:fs").access(".", () => {});';
+const AS_DENO = 'process.versions.deno = "2";';
 const setSize = (size) => `process.env.UV_THREADPOOL_SIZE = "${size}";`;
 
 /** Prints the most syncs that libuv had at once, and whether a worker was started. */
@@ -42,6 +43,7 @@ test.each([
   { pool: "that a preload made smaller", size: "24", preload: setSize(2) + START_POOL + setSize(24), most: 1 },
   { pool: "of one thread", size: "0", sideSyncs: 0, most: 0 },
   { pool: "shared with an archive", size: "24", hasArchive: true, most: 19, hasWorker: false },
+  { pool: "on Deno, whose workers share no files", size: "4", preload: AS_DENO, most: 3, hasWorker: false },
 ])("[SYN10] syncs take $most threads of a pool $pool", async (row) => {
   const { size, flag = "--require", preload = "", hasArchive = false, sideSyncs = 30, most, hasWorker = true } = row;
   const cwd = temporaryFolder();

@@ -8,6 +8,7 @@ import { createServer, isIP } from "node:net";
 import type { AddressInfo, Server } from "node:net";
 import { YarrowError } from "@yarrow/protocol";
 import { messageOf } from "../errors/error-message.ts";
+import { RUNTIME } from "../runtime.ts";
 import { formatHostPort } from "./host-port.ts";
 import type { HostPort } from "./host-port.ts";
 
@@ -34,6 +35,8 @@ const HINTS: Readonly<Record<string, string>> = {
 const BACKLOG = 65_535;
 /** Attempts to find a free port. A port that is free in one address family may be taken in the other. */
 const FREE_PORTS_TRIED_MAX = 20;
+/** On a port of its own, Bun's HTTP server reads each connection at once, so the peer could never detect TLS there. */
+const ONLY_FEEDERS_LISTEN = RUNTIME === "bun";
 
 /** `purpose` identifies the listener in the error message. Errors: YARROW_LISTEN_FAILED. */
 export async function bind(server: HttpServer, asked: HostPort, purpose = ""): Promise<Binding> {
@@ -64,7 +67,7 @@ async function bindAll(server: HttpServer, { host, port }: HostPort, addresses: 
   let free = port;
   let missing: unknown;
   for (const address of addresses) {
-    const next = bound.length === 0 ? server : feeder(server);
+    const next = bound.length === 0 && !ONLY_FEEDERS_LISTEN ? server : feeder(server);
     try {
       await listen(next, free, address);
       bound.push(next);
@@ -80,6 +83,11 @@ async function bindAll(server: HttpServer, { host, port }: HostPort, addresses: 
   // `::` stands for every address of both families. Where the kernel has no IPv6, that leaves those of IPv4.
   if (bound.length === 0 && host === "::") return bindAll(server, { host: "0.0.0.0", port }, ["0.0.0.0"]);
   if (bound.length === 0) throw missing;
+  if (ONLY_FEEDERS_LISTEN) {
+    // The event starts the server's timeouts for requests. Closing it ends them and its idle connections.
+    server.emit("listening");
+    bound.push(server);
+  }
   let stopped: Promise<void> | undefined;
   return { address: { host, port: free }, addresses, stop: () => (stopped ??= stopAll(bound)) };
 }

@@ -9,6 +9,7 @@
  * and never a worker. The archive thread has its own copy of this module, and makes only side syncs.
  */
 import fs from "node:fs";
+import { RUNTIME } from "../../base/runtime.ts";
 import { setTimeout } from "../../base/time/background.ts";
 import { READY } from "../../base/threads/child-channel.ts";
 import type { Child } from "../../base/threads/child.ts";
@@ -19,6 +20,8 @@ import { startInlineThread } from "../../base/threads/start-thread.ts";
 const PARALLEL_SYNCS = 19;
 const SIDE_SYNCS_MAX = 4;
 const WORKER_IDLE_MS = 30_000;
+/** On Deno, a worker cannot use a descriptor that another thread has opened. */
+const CAN_USE_WORKERS = RUNTIME !== "deno";
 
 /** Inline, so that no bundler has to find a file for it. It runs both as a script and as a module. */
 const WORKER_SOURCE = `
@@ -90,7 +93,7 @@ function dispatch(): void {
   }
   while (waiting.length > 0) {
     // libuv goes first, so that workers stay unused and exit when it is enough.
-    const lane = hasThread(hasWorkerFailed) ? syncInLibuv : idleWorkers.pop();
+    const lane = hasThread(hasWorkerFailed || !CAN_USE_WORKERS) ? syncInLibuv : idleWorkers.pop();
     if (lane === undefined) break;
     const { descriptor, done } = waiting.shift()!;
     lane(descriptor, (error) => {
@@ -98,7 +101,7 @@ function dispatch(): void {
       done(error);
     });
   }
-  if (waiting.length > 0 && share + workers < PARALLEL_SYNCS && !isStarting) startWorker();
+  if (CAN_USE_WORKERS && waiting.length > 0 && share + workers < PARALLEL_SYNCS && !isStarting) startWorker();
 }
 
 function syncInLibuv(descriptor: number, done: Done): void {

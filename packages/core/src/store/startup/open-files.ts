@@ -5,6 +5,7 @@
  * not be opened a second time.
  */
 import fs from "node:fs";
+import { RUNTIME } from "../../base/runtime.ts";
 
 /** How many descriptors to probe where they cannot be listed. The system always assigns the lowest free number. */
 const TRIED_MAX = 1_024;
@@ -35,6 +36,8 @@ function listDescriptors(): number[] {
 /** Undefined if the descriptor has been closed. */
 function statDescriptor(descriptor: number): fs.BigIntStats | undefined {
   try {
+    // Deno's `fstat` knows only the descriptors that this thread's JavaScript has opened, and so none of SQLite's.
+    if (RUNTIME === "deno") return fs.statSync(`/dev/fd/${descriptor}`, { bigint: true });
     return fs.fstatSync(descriptor, { bigint: true });
   } catch {
     return undefined;
