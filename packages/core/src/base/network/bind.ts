@@ -3,6 +3,7 @@
  * address, and a server on only one would be unreachable for clients that pick the other.
  */
 import { lookup } from "node:dns/promises";
+import { createServer as createHttpServer } from "node:http";
 import type { Server as HttpServer } from "node:http";
 import { createServer, isIP } from "node:net";
 import type { AddressInfo, Server } from "node:net";
@@ -35,8 +36,11 @@ const HINTS: Readonly<Record<string, string>> = {
 const BACKLOG = 65_535;
 /** Attempts to find a free port. A port that is free in one address family may be taken in the other. */
 const FREE_PORTS_TRIED_MAX = 20;
-/** On a port of its own, Bun's HTTP server reads each connection at once, so the peer could never detect TLS there. */
-const ONLY_FEEDERS_LISTEN = RUNTIME === "bun";
+/**
+ * On a port of its own, Bun's HTTP server reads each connection at once, so the peer could never detect TLS there. In
+ * older versions of Bun, it cannot take a connection from another server.
+ */
+const ONLY_FEEDERS_LISTEN = RUNTIME === "bun" && createHttpServer().listenerCount("connection") > 0;
 
 /** `purpose` identifies the listener in the error message. Errors: YARROW_LISTEN_FAILED. */
 export async function bind(server: HttpServer, asked: HostPort, purpose = ""): Promise<Binding> {
