@@ -34,6 +34,7 @@ import type { Beat, DocumentDifference, DocumentSummary, Message, NodeContent, P
 import { decodeOtherWriters } from "./other-writers.ts";
 import type { Reader } from "./reader.ts";
 import { decodeRevocations } from "./revocations-sum.ts";
+import { decodeProgress } from "./search-progress.ts";
 import type { OrdinalRange } from "./tree-message.ts";
 import { decodeRanges, decodeWanted } from "./version-7-fields.ts";
 
@@ -249,6 +250,7 @@ function decodeLag(type: Message["type"], reader: Reader): Message | undefined {
           behindMs: maybe(reader),
           silentMs: reader.varUint(),
         })),
+        ...decodeProgress(reader),
       };
     case "lag-report":
       return { type, lagMs: maybe(reader), behind: decodeBehind(reader), otherWriters: decodeOtherWriters(reader) };
@@ -264,14 +266,17 @@ function decodeBehind(reader: Reader): Beat["behind"] {
 
 function decodeRepair(type: Message["type"], reader: Reader): Message | undefined {
   switch (type) {
-    case "digest":
+    case "digest": {
+      const root = reader.take(16);
       return {
         type,
-        root: reader.take(16),
+        root,
         documents: reader.varUint(),
         answer: flag(reader),
         lastSequence: reader.varUint(),
+        ...decodeProgress(reader, root),
       };
+    }
     case "nodes-ask":
       return decodeNodesAsk(reader);
     case "nodes":

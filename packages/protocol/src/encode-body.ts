@@ -29,6 +29,7 @@ import { encodeMetered } from "./metered-message.ts";
 import { fromHex } from "./reader.ts";
 import { encodeOtherWriters } from "./other-writers.ts";
 import { encodeRevocations } from "./revocations-sum.ts";
+import { encodeProgress } from "./search-progress.ts";
 import type { TransferMessage } from "./transfer-message.ts";
 import type { TreeMessage } from "./tree-message.ts";
 import { encodeRanges, encodeWanted } from "./version-7-fields.ts";
@@ -190,7 +191,8 @@ function encodeRepair(encoder: Encoder, message: RepairMessage): void {
       raw(encoder, message.root);
       uint(encoder, message.documents);
       uint(encoder, message.answer ? 1 : 0);
-      return uint(encoder, message.lastSequence);
+      uint(encoder, message.lastSequence);
+      return encodeProgress(encoder, message.progress, false);
     case "nodes-ask":
       uint(encoder, message.round);
       list(encoder, message.paths, text);
@@ -236,11 +238,12 @@ function encodeRepair(encoder: Encoder, message: RepairMessage): void {
       uint(encoder, message.updates);
       uint(encoder, message.bytes);
       encodeBehind(encoder, message.behind);
-      return list(encoder, message.writers, (_, writer) => {
+      list(encoder, message.writers, (_, writer) => {
         raw(encoder, fromHex(writer.peerId));
         maybe(encoder, writer.behindMs);
         uint(encoder, writer.silentMs);
       });
+      return encodeProgress(encoder, message.progress, true);
     case "lag-report":
       maybe(encoder, message.lagMs);
       encodeBehind(encoder, message.behind);

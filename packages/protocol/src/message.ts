@@ -7,6 +7,7 @@ import type { DepartureMessage } from "./departure-message.ts";
 import type { HealthMessage } from "./health-message.ts";
 import type { MembershipMessage, LinkPriority } from "./membership-message.ts";
 import type { MeteredMessage } from "./metered-message.ts";
+import type { SearchProgress } from "./search-progress.ts";
 import type { TransferMessage } from "./transfer-message.ts";
 import type { TreeMessage } from "./tree-message.ts";
 import type { StatementRange } from "./version-7-fields.ts";
@@ -276,6 +277,8 @@ export interface Digest {
   readonly answer: boolean;
   /** The sequence number of the last row in the sender's log; 0 if it is empty. */
   readonly lastSequence: number;
+  /** How far the sender's log is searched, with the same root. Absent in earlier releases. */
+  readonly progress?: SearchProgress | undefined;
 }
 
 /**
@@ -460,6 +463,8 @@ export interface Beat {
   readonly behind: { readonly updates: number; readonly bytes: number } | undefined;
   /** The sender's own lag behind each writer that it hears from, including itself if it is a writer. */
   readonly writers: readonly BeatWriter[];
+  /** How far the sender's log is searched. Absent in most beats, and in earlier releases. */
+  readonly progress?: SearchProgress | undefined;
 }
 
 export interface BeatWriter {

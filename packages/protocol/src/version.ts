@@ -4,7 +4,7 @@
  */
 
 /** The newest version that this release supports. */
-export const PROTOCOL_VERSION = 9;
+export const PROTOCOL_VERSION = 10;
 
 /** The oldest version that this release supports. */
 export const PROTOCOL_VERSION_MIN = 3;

@@ -15,6 +15,8 @@ const WIRE_FORMATS: { readonly [version: number]: string } = {
   8: "fd7e119d6b7df2d3",
   // It adds only an optional field, whose bytes other-writers.test.ts pins.
   9: "fd7e119d6b7df2d3",
+  // The same, with search-progress.test.ts.
+  10: "fd7e119d6b7df2d3",
 };
 
 it("the wire format cannot change without a new protocol version", () => {

@@ -63,6 +63,7 @@ import { RevocationsFirst } from "./revocations/revocations-first.ts";
 import { UnstoredRevocations } from "./revocations/unstored-revocations.ts";
 import type { RoleRefusal } from "./roles.ts";
 import { Roles } from "./roles.ts";
+import { SearchReports } from "./searches/search-reports.ts";
 import { SetTree } from "./set-tree/set-tree.ts";
 import type { NeighbourStore } from "./sites/site-list.ts";
 import { Sites } from "./sites/sites.ts";
@@ -166,17 +167,19 @@ export function assembleParts(options: PartsOptions) {
   });
   const links: Links = linking.links;
   const { filling } = linking;
-  const lag: Lag = new Lag({ config, links, peerId, role, suspect });
+  const searches = new SearchReports({ ...documents, store, links });
+  const lag: Lag = new Lag({ config, links, peerId, role, suspect, searches });
   const freshReads = new FreshReads({ ...options, catalog, lag });
   const spreading = assembleGossip(options, documents, links, { suspect, subscribers: () => subscribers });
   const subscribers: Subscribers = new Subscribers({ ...options, ...documents, ...spreading, joining, refusal });
   const isLeaving = (): boolean => departure.isLeaving;
-  const replication = new Replication({ ...options, ...documents, ...spreading, role, isLeaving });
+  const replication = new Replication({ ...options, ...documents, ...spreading, role, isLeaving, searches });
 
-  const reconciler: Reconciler = new Reconciler({ ...options, ...documents, equal: options.linkEqual, lag, filling });
+  const comparing = { equal: options.linkEqual, lag, filling, searches };
+  const reconciler: Reconciler = new Reconciler({ ...options, ...documents, ...comparing });
   const partial: PartialMessages = new PartialMessages({ ...documents, replication, reconciler });
   const departure: Departure = new Departure({ ...options, ...documents, links, roles, reconciler, filling });
-  const demotion: Demotion = new Demotion({ ...options, ...documents, links, filling, askDigest });
+  const demotion: Demotion = new Demotion({ ...options, ...documents, links, filling, askDigest, searches });
   const announcing = { catalog, links, reconciler, lag, role, departure };
   const publisher: Publisher = new Publisher({ ...options, ...spreading, ...announcing });
   const evict = (name: string, detail: string): void => subscribers.quarantine(name, detail);
@@ -197,7 +200,8 @@ export function assembleParts(options: PartsOptions) {
     publisher,
     departure,
     demotion,
-    custodian: new Custodian({ ...options, replication, departure, filling, roles }),
+    custodian: new Custodian({ ...options, replication, departure, filling, roles, searches }),
+    searches,
     lag,
     freshReads,
     repairs,
@@ -214,6 +218,7 @@ function sendPeriodic(link: Link, { reconciler, lag }: { reconciler: Reconciler;
 /** All parts with timers, in the order in which a step wakes them. A part that is missing here is never woken. */
 export function timedParts(parts: Parts): readonly Waking[] {
   return [
+    { when: "beforeEvents", part: parts.searches },
     { when: "beforeEvents", part: parts.subscribers },
     { when: "beforeCommit", part: parts.links },
     { when: "beforeCommit", part: parts.copies },

@@ -39,6 +39,7 @@ import { assembleParts, timedParts } from "./parts.ts";
 import type { QuarantinedDocument } from "./quarantine/quarantine.ts";
 import type { ReplicaDemotionStatus } from "./demotion/demotion.ts";
 import type { RoleRefusal } from "./roles.ts";
+import type { Searches } from "./searches/search-reports.ts";
 import { completeMs, knowsPeers, mayLag } from "./sites/completeness.ts";
 import type { NeighbourStore } from "./sites/site-list.ts";
 import type { SitesStatus } from "./sites/site-status.ts";
@@ -234,6 +235,11 @@ export class Replica {
   /** The progress or outcome of the last demotion. Undefined on a writer, and until this process has been demoted. */
   get demotion(): ReplicaDemotionStatus | undefined {
     return this.#parts.demotion.status;
+  }
+
+  /** Lets linked peers know how far this one has searched for conflicts. Call it before the first step. */
+  reportSearches(searches: Searches): void {
+    this.#parts.searches.connect(searches);
   }
 
   /** The fingerprint of the whole set, as in `status`. */
@@ -576,6 +582,7 @@ export class Replica {
     this.#parts.sites.linkOpened(link, now);
     this.#parts.highWater.linkOpened(link, this.#parts.links.open(), now);
     this.#parts.lag.hurry();
+    this.#parts.searches.linkOpened(link);
     this.#parts.interest.linkOpened(link, now);
     this.#parts.resumption.linkOpened(link);
     this.#parts.express.linkOpened(link, now);

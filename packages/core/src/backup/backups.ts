@@ -18,7 +18,7 @@ import { ScheduledBackups } from "./schedule.ts";
 import { readOrder } from "./verify-backup.ts";
 import type { WriteBackup } from "./write-backup.ts";
 
-type Held = Pick<SqliteStore, "folder" | "holdCheckpoints" | "readPeerId">;
+type Held = Pick<SqliteStore, "folder" | "holdCheckpoints" | "readPeerId" | "searchMarks" | "syncs">;
 
 interface BackupsParts {
   readonly store: Held;
@@ -94,7 +94,15 @@ export class Backups {
     const cancelled = new AbortController();
     const release = abortWith(cancelled, this.#closing.signal, options.signal);
     const { signal } = cancelled;
-    const begin = (): Promise<BackupManifest> => backupSlots.run(() => this.#run(job, options), signal);
+    const begin = async (): Promise<BackupManifest> => {
+      // A restored standby would otherwise search its last edits for conflicts again.
+      const { store } = this.#parts;
+      await unlessAborted(
+        store.syncs.write(() => store.searchMarks.save()),
+        signal,
+      );
+      return backupSlots.run(() => this.#run(job, options), signal);
+    };
     const run = this.#turn(before, signal, options).then(begin).finally(release);
     this.#current = Promise.allSettled([before, run]);
     return run;

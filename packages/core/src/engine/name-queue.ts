@@ -49,6 +49,8 @@ export interface Handler {
   unfinished?(): Iterable<string>;
   /** Whether the writers that receive the changes after this position can do the same work. The default is no. */
   isDoneElsewhere?(name: string, after: ArrivalSequence): boolean;
+  /** Stores any further positions of the handler with the next transaction. */
+  writeMarks?(): void;
   /** Resolves to false if the work waits for something to arrive. */
   handle(name: string, work: Work): Promise<boolean>;
 }
@@ -71,6 +73,8 @@ export interface DueNames {
   /** Undefined if the name is not due. */
   after(name: string): ArrivalSequence | undefined;
   size(): number;
+  /** The log position up to which no work is due. It is 0 while the log is read after a start. */
+  through(): ArrivalSequence;
   /** Attempts the work that is due for these names now, unless it is stuck. Never rejects: work that fails stays due. */
   finish(names: readonly string[] | ((name: string) => boolean)): Promise<void>;
 }
@@ -166,6 +170,14 @@ export class NameQueue {
     return this.#describeAtRisk(() => true);
   }
 
+  /** Whether the part has looked at all changes up to this position, and knows of no edits that only the history has. */
+  isSafeThrough(part: PartName, position: ArrivalSequence): boolean {
+    if (this.#isReplaying || position > this.#observed) return false;
+    const isSafe = ({ atRisk, failure, attempt, againAfter }: Due): boolean =>
+      (atRisk ?? failure ?? attempt) === undefined && againAfter === Infinity;
+    return this.#lanes.every((lane) => lane.part !== part || [...lane.due.values()].every(isSafe));
+  }
+
   /** Call it when an ephemeral peer begins to close (invariant 5). */
   leave(): void {
     this.#isLeaving = true;
@@ -190,6 +202,7 @@ export class NameQueue {
       add: (name, after) => this.#add(lane, [name], after),
       after: (name) => lane.due.get(name)?.after,
       size: () => lane.due.size,
+      through: () => (this.#isReplaying ? 0 : this.#doneThrough(lane)),
       finish: (names) => this.#finish(lane, names),
     };
   }
@@ -233,8 +246,10 @@ export class NameQueue {
   writeMarks(): void {
     if (this.#isReplaying) return;
     this.#markedAtMs = this.#scheduler.now();
-    for (const { handler, due } of this.#lanes)
-      handler.mark?.write([...due.values()].reduce((least, { after }) => Math.min(least, after), this.#observed));
+    for (const lane of this.#lanes) {
+      lane.handler.mark?.write(this.#doneThrough(lane));
+      lane.handler.writeMarks?.();
+    }
   }
 
   async close(): Promise<void> {
@@ -242,6 +257,12 @@ export class NameQueue {
     this.#isClosed = true;
     for (const { deadline } of this.#lanes) deadline.clear();
     for (const { running } of this.#lanes) await running;
+  }
+
+  #doneThrough({ due }: Lane): ArrivalSequence {
+    let through = this.#observed;
+    for (const { after } of due.values()) through = Math.min(through, after);
+    return through;
   }
 
   #isLeftToOthers({ handler, due }: Lane, name: string): boolean {

@@ -33,6 +33,11 @@ export interface TaskRunnerParts {
   readonly reader: DocumentReader;
 }
 
+interface TaskOptions {
+  readonly carriesDocument?: boolean;
+  readonly timeoutMs?: number;
+}
+
 /** Like `WORK_BATCH_MS`, for the thousands of searches after an outage. Each batch costs a snapshot and a commit. */
 const CONFLICTS_BATCH_MS = 100;
 
@@ -41,12 +46,15 @@ export class TaskRunner {
   readonly reads: WorkerPool;
   readonly #parts: TaskRunnerParts;
   readonly #pools: Readonly<Record<TaskModule, WorkerPool>>;
+  /** The queue of tasks that have more than the usual time, so that no other task waits behind them. */
+  readonly #long: WorkerPool;
 
   constructor(parts: TaskRunnerParts) {
     this.#parts = parts;
     const { pool } = parts;
     const history = pool.sibling({ kind: "history" });
     this.reads = pool.sibling({ kind: "replica" });
+    this.#long = pool.sibling({ kind: "history", turn: "background" });
     this.#pools = {
       copy: this.reads,
       records: this.reads,
@@ -65,10 +73,12 @@ export class TaskRunner {
   /**
    * `failed` builds the error for any other failure, such as unreadable content or a thread that died. With
    * `carriesDocument`, the arguments have the content, so the stored document does not count towards the task's size.
+   * With `timeoutMs`, the tasks get that time instead of the usual one.
    */
-  of<Module extends Tasks>(module: TaskModule, failed = unreadable, { carriesDocument = false } = {}): RunTask<Module> {
+  of<Module extends Tasks>(module: TaskModule, failed = unreadable, options: TaskOptions = {}): RunTask<Module> {
+    const { carriesDocument = false, timeoutMs } = options;
     const { folder, store, committed, assertOpen, reader } = this.#parts;
-    const pool = this.#pools[module];
+    const pool = timeoutMs === undefined ? this.#pools[module] : this.#long;
     return async (task, name, ...args) => {
       assertOpen();
       // A worker sees only what is committed, which must include the caller's earlier edits.
@@ -79,7 +89,7 @@ export class TaskRunner {
       // A large write is compacted at once. Converting the document at the same time would double the memory in use.
       if (module === "content" && storedBytes + inputBytesOf(job) > WORK_SMALL_BYTES_MAX)
         await this.#parts.pool.largeCompactionsEnded();
-      const result = await pool.run(job, name, storedBytes);
+      const result = await pool.run(job, name, storedBytes, timeoutMs);
       assertOpen();
       if ("exceeded" in result) throw stopped(name, result);
       if (result.kind !== "task")
@@ -93,7 +103,7 @@ export class TaskRunner {
   }
 
   async close(): Promise<void> {
-    await Promise.all(Object.values(this.#pools).map((pool) => pool.close()));
+    await Promise.all([...Object.values(this.#pools), this.#long].map((pool) => pool.close()));
   }
 }
 

@@ -67,6 +67,7 @@ export type RunJob = (job: Job) => Promise<JobResult>;
 
 interface Waiting {
   readonly job: Job;
+  readonly timeoutMs: number | undefined;
   lane: Lane;
   mayShare: boolean;
   /** Undefined if it needs no turn. */
@@ -121,9 +122,10 @@ export class WorkerPool {
 
   /**
    * Runs a job and never rejects. A job that throws, times out or is interrupted by `close` gives a `failed` result.
-   * `name` is the document that it works on, and `storedBytes` the size of what it reads from the store.
+   * `name` is the document that it works on, and `storedBytes` the size of what it reads from the store. `timeoutMs`
+   * replaces the queue's time limit.
    */
-  run(job: Job, name?: string, storedBytes: number = 0): Promise<JobResult> {
+  run(job: Job, name?: string, storedBytes: number = 0, timeoutMs?: number): Promise<JobResult> {
     if (this.#closing !== undefined) return Promise.resolve(CLOSED);
     const { turn = "replica" } = this.#options;
     const inputBytes = inputBytesOf(job);
@@ -135,6 +137,7 @@ export class WorkerPool {
     const { promise, resolve } = Promise.withResolvers<JobResult>();
     const waiting: Waiting = {
       job,
+      timeoutMs,
       lane: isLarge ? this.#large : this.#small,
       mayShare: job.kind === "task" && bytes <= LARGE_WORK_BYTES && inputBytes <= WORK_BATCH_JOB_BYTES_MAX,
       claim: bytes > LARGE_WORK_BYTES ? { kind: turn, bytes } : undefined,
@@ -214,7 +217,7 @@ export class WorkerPool {
     return {
       folder: job.kind === "task" ? job.folder : undefined,
       isLarge: lane === this.#large,
-      timeoutMs,
+      timeoutMs: first.timeoutMs ?? timeoutMs,
       idleMs,
       standbyMs: lane === this.#small ? (this.#options.idleMs ?? WORK_STANDBY_MS) : undefined,
       done: (result) => this.#ended(batch, result),

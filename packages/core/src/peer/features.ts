@@ -258,11 +258,15 @@ export class Features {
         await ask({ isPreparing: true });
         await atMost(this.#shared.options.delays.demotionSearchMs, this.conflicts.finish());
         await this.flush();
+        // The recorded authors are rows too, and a follower's mark covers only the rows that the recorder has read.
+        await this.flush();
         this.#closing.signal.throwIfAborted();
         this.conflicts.noteDemotion();
         this.queue.writeMarks();
       }
       await ask({});
+      // The confirmation waits for the searches that have become due meanwhile.
+      if (role === "follower") void this.conflicts.finish();
     });
   }
 

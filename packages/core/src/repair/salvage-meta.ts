@@ -20,6 +20,8 @@ export function salvageMeta(database: Database.Database, survey: PageSurvey, fol
   }
   // The new file has no write-ahead log, which the flag `open` would report as missing.
   database.exec("DELETE FROM meta; INSERT INTO meta SELECT key, value FROM old.value WHERE key <> 'open'");
+  // The recorded conflicts and authors may be among the lost rows, so a promotion must look for them again.
+  database.exec("DELETE FROM meta WHERE key IN ('searched_through', 'attributed_through')");
   for (const key of COPIED_KEYS) {
     database.prepare("DELETE FROM meta WHERE key = ?").run(key);
     if (values.has(key)) database.prepare("INSERT INTO meta VALUES (?, ?)").run(key, values.get(key));

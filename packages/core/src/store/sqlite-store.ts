@@ -46,6 +46,8 @@ import { LargeDocuments } from "./tables/large-documents.ts";
 import type { FolderLock } from "./startup/lock.ts";
 import { FollowedMark } from "./metadata/followed-mark.ts";
 import { LogMark } from "./metadata/log-mark.ts";
+import { OtherWritersRow } from "./metadata/other-writers-row.ts";
+import { SearchMarksRow } from "./metadata/search-marks-row.ts";
 import { convertRemovalNotes, removalKeyOf } from "./metadata/removal-marks.ts";
 import { LogTable } from "./tables/log-table.ts";
 import { LostRows } from "./damage/lost-rows.ts";
@@ -102,6 +104,8 @@ export class SqliteStore implements Store {
   readonly conflictsMark: LogMark;
   readonly filesMark: LogMark;
   readonly followedMark: FollowedMark;
+  readonly searchMarks: SearchMarksRow;
+  readonly otherWriters: OtherWritersRow;
   readonly peerNames: PeerNamesRow;
   readonly refills: RefillMark;
   readonly neighbours: NeighbourRows;
@@ -166,6 +170,8 @@ export class SqliteStore implements Store {
     this.conflictsMark = new LogMark(connection, "conflicts_through");
     this.filesMark = new LogMark(connection, "files_through");
     this.followedMark = new FollowedMark(connection);
+    this.searchMarks = new SearchMarksRow(connection);
+    this.otherWriters = new OtherWritersRow(connection);
     this.peerNames = new PeerNamesRow(connection);
     this.refills = new RefillMark(connection);
     this.neighbours = new NeighbourRows(connection);

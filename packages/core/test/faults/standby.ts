@@ -1,22 +1,32 @@
 /**
  * One writer with two followers. Offline tablets clash with the office, while the writer is demoted, stopped or lost after
  * any commit. Followers stop too, even during their promotion. Each value that the new writer had stored at its promotion
- * must be visible, seen by a user, or a conflict.
+ * must be visible, seen by a user, or a conflict. A confirmed switchover must add no conflict.
+ *
+ * In some rounds the followers form a chain, one site runs an earlier release, or a second writer works beside the first.
  */
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
 import * as Y from "yjs";
+import { lookUp } from "../../src/settling/replicas.ts";
 import { settled } from "../../src/settling/settled.ts";
 import { AWAIT_DEMOTION_SEARCH, schedulerOf } from "../delays.ts";
+import { ReportWatch } from "../search-reports.ts";
 import { Random } from "./random.ts";
 import { Sites, WAIT_MS, waitUntil } from "./sites.ts";
 
 const FIELDS = ["status", "owner"];
+const LAYOUTS = ["mesh", "mesh", "chain", "chain", "twoWriters", "twoWriters"];
 
 export class StandbyRun {
   /** The values that a check has found as conflicts. */
   readonly listed = new Set<string>();
+  /** How often each kind of round and check has run. */
+  readonly counts = { chain: 0, twoWriters: 0, earlier: 0, stuck: 0, marked: 0, cleanSwitchovers: 0 };
   readonly #random: Random;
+  readonly #reports = new ReportWatch();
+  /** The sites that a follower dials in this round. By default it dials all others. */
+  readonly #upstream = new Map();
   readonly #sites = new Sites({ options: { ...AWAIT_DEMOTION_SEARCH, authors: false }, onStart: () => {} });
   readonly #steps = [];
   readonly #names = [];
@@ -35,11 +45,12 @@ export class StandbyRun {
     try {
       await this.#sites.start();
       await this.#leaveOneWriter(this.#sites.all[0]);
-      for (let round = 0; round < rounds; round++) await this.#round();
+      for (let round = 0; round < rounds; round++) await this.#round(this.#random.pick(LAYOUTS));
     } catch (error) {
       throw new Error(`${error.message}\nafter:\n${this.#steps.join("\n")}`, { cause: error });
     } finally {
       await this.#sites.close();
+      this.#reports.close();
     }
   }
 
@@ -47,9 +58,52 @@ export class StandbyRun {
     return this.#sites.all.filter((site) => site !== this.#writer);
   }
 
-  async #round() {
+  async #round(layout) {
     const random = this.#random;
-    if (random.chance(0.7)) schedulerOf(this.#writer.peer).hold("conflicts");
+    this.#steps.push(`the layout is ${layout}`);
+    const earlier = random.chance(0.25) ? random.pick(this.#sites.all) : undefined;
+    if (earlier !== undefined) await this.#rollBack(earlier);
+    if (layout === "chain") await this.#formChain();
+    await (layout === "twoWriters" ? this.#loseTwoWriters() : this.#replaceWriter());
+    if (random.chance(0.4)) {
+      await this.#untilStopped(() => this.#writer.peer.conflicts());
+      await this.#restart(this.#writer);
+    }
+    await this.#check();
+    this.#reports.earlier.clear();
+    for (const site of new Set([earlier, ...this.#upstream.keys()])) if (site) await this.#sites.restart(site);
+    this.#upstream.clear();
+    await this.#leaveOneWriter(this.#writer);
+    if (random.chance(0.6)) await this.#closeConflict();
+  }
+
+  async #rollBack(site) {
+    this.counts.earlier++;
+    this.#steps.push(`${site.label} runs an earlier release`);
+    this.#reports.earlier.add(site.peer.peerId);
+    await this.#restart(site);
+  }
+
+  async #formChain() {
+    const [middle, last] = this.#random.shuffled(this.#followers);
+    this.counts.chain++;
+    this.#steps.push(`${last.label} follows ${middle.label}`);
+    this.#upstream.set(middle, [this.#writer]).set(last, [middle]);
+    await this.#restart(middle);
+  }
+
+  #mayGetStuck(site) {
+    if (!this.#random.chance(0.7)) return;
+    this.counts.stuck++;
+    this.#steps.push(`the search of ${site.label} is stuck`);
+    schedulerOf(site.peer).hold("conflicts");
+  }
+
+  async #replaceWriter() {
+    const random = this.#random;
+    await this.#agreeAndMoveOn();
+    if (random.chance(0.5)) await this.#awaitReports();
+    this.#mayGetStuck(this.#writer);
     const lagging = random.chance(0.4) ? random.pick(this.#followers) : undefined;
     if (lagging !== undefined) await this.#sites.cut(lagging);
     const failing = random.pick(this.#followers.filter((site) => site !== lagging));
@@ -58,17 +112,75 @@ export class StandbyRun {
     if (this.#hasStopped(failing)) await this.#restart(failing);
     if (lagging !== undefined) await this.#sites.connect(lagging);
     if (random.chance(0.3)) await this.#restart(random.pick(this.#followers));
-    if (random.chance(0.7)) await waitUntil("the followers are equal", () => this.#sites.areEqual());
+    if (random.chance(0.7)) await this.#awaitReports();
+    if (random.chance(0.5)) await this.#agreeAndMoveOn();
     await this.#untilStopped(() => this.#clash());
     if (random.chance(0.5)) await this.#switchOver();
     else await this.#failOver();
-    if (random.chance(0.4)) {
-      await this.#untilStopped(() => this.#writer.peer.conflicts());
-      await this.#restart(this.#writer);
+  }
+
+  /** The writers may be cut off from each other, so that their edits meet only at the follower. Both are then lost. */
+  async #loseTwoWriters() {
+    const random = this.#random;
+    const [second, standby] = random.shuffled(this.#followers);
+    const writers = [this.#writer, second];
+    this.counts.twoWriters++;
+    this.#steps.push(`${second.label} writes too`);
+    await second.peer.setRole("writer");
+    this.#upstream.set(standby, random.chance(0.6) ? writers : [random.pick(writers)]);
+    await this.#restart(standby);
+    await this.#settle();
+    await this.#awaitReports();
+    for (const site of writers) this.#mayGetStuck(site);
+    const pause = (isPaused) => {
+      this.#steps.push(`the writers are ${isPaused ? "cut off" : "linked"}`);
+      return second.peer.pauseLinks(isPaused, writers[0].peer.peerId);
+    };
+    const isCut = random.chance(0.7);
+    if (isCut) await pause(true);
+    for (let clashes = random.between(2, 4); clashes > 0; clashes--) {
+      const home = random.pick(writers);
+      await this.#clash(home, () => (random.chance(0.7) ? home : random.pick(writers)));
     }
-    await this.#check();
-    await this.#leaveOneWriter(this.#writer);
-    if (random.chance(0.6)) await this.#closeConflict();
+    if (!isCut || random.chance(0.6)) {
+      await pause(false);
+      await this.#awaitReports();
+      if (random.chance(0.4)) await this.#sites.cut(second);
+      if (random.chance(0.4)) await this.#restart(writers[0]);
+    }
+    if (random.chance(0.3)) await this.#restart(standby);
+    await waitUntil("the standby has a report", this.#reportedOrAlone(standby));
+    await second.host.close();
+    await this.#writer.host.close();
+    second.isCut = false;
+    await this.#lose(second);
+    await this.#failOver([standby]);
+  }
+
+  #reportedOrAlone(site) {
+    const upstream = (this.#upstream.get(site) ?? [this.#writer]).filter(({ isCut }) => !isCut);
+    return this.#reports.reported(site.peer, upstream.length);
+  }
+
+  /** Gives each follower the chance to move its marks too far. */
+  async #awaitReports() {
+    const statuses = () => this.#sites.all.map(({ peer }) => peer.status());
+    await waitUntil("the sites are equal", () => new Set(statuses().map(({ root }) => root)).size === 1);
+    const followers = this.#followers.filter(({ peer }) => peer.status().role === "follower");
+    const conditions = followers.map((site) => this.#reportedOrAlone(site));
+    await waitUntil("the followers have a report", () => conditions.every((holds) => holds()));
+  }
+
+  /** Two users set the same value, which is no conflict. A search after the next change would take it for one. */
+  async #agreeAndMoveOn() {
+    const { peer } = this.#writer;
+    const name = `jobs/${this.#written++}`;
+    this.#steps.push(`${this.#writer.label}: two users agree on ${name}`);
+    await peer.importUpdate(name, setField(undefined, "status", "open").update);
+    const { update: state } = await peer.show(name);
+    for (let users = 0; users < 2; users++) await peer.importUpdate(name, setField(state, "status", name).update);
+    assert.deepEqual(await peer.conflicts({ name }), []);
+    await peer.write(name, { status: "billed" }, { format: "merge-patch" });
   }
 
   /** The writer may stop after any commit of `work`. */
@@ -92,35 +204,39 @@ export class StandbyRun {
     return site.isStopped;
   }
 
-  async #restart(site, options?) {
+  /** A site has a new port afterwards, so those that dial only certain sites restart with it. */
+  async #restart(site) {
     this.#steps.push(`${site.label} restarts`);
-    await this.#sites.restart(site, options);
+    const peers = this.#upstream.get(site)?.map(({ host }) => host.url);
+    await this.#sites.restart(site, peers && { peers });
+    for (const [follower, upstream] of this.#upstream) if (upstream.includes(site)) await this.#restart(follower);
   }
 
-  async #clash() {
+  /** The users have the state of `home`, and send their edits to the sites that `chooseSite` gives. */
+  async #clash(home = this.#writer, chooseSite = () => home) {
     const random = this.#random;
     const isNew = this.#names.length === 0 || random.chance(0.4);
     const name = isNew ? `pumps/${this.#written}` : random.pick(this.#names);
     const field = random.pick(FIELDS);
     if (isNew) this.#names.push(name);
-    if (isNew) await this.#set(name, field, undefined);
-    const state = (await this.#writer.peer.show(name))?.update;
-    for (let users = random.between(2, 3); users > 0; users--) await this.#set(name, field, state);
+    if (isNew) await this.#set(home, name, field, undefined);
+    const state = (await home.peer.show(name))?.update;
+    for (let users = random.between(2, 3); users > 0; users--) {
+      const site = chooseSite();
+      // A site refuses an edit whose base it lacks.
+      if (site !== home && state !== undefined) await site.peer.importUpdate(name, state);
+      await this.#set(site, name, field, state);
+    }
   }
 
   /** A user sets a field in their copy of `state`, and sends only that edit. */
-  async #set(name, field, state) {
-    const doc = new Y.Doc();
-    if (state !== undefined) Y.applyUpdate(doc, state);
-    const data = doc.getMap("data");
-    this.#forget(data.get(field));
+  async #set(site, name, field, state) {
     const value = `value ${this.#written++}`;
-    let update;
-    doc.once("update", (made) => (update = made));
-    data.set(field, value);
-    this.#steps.push(`${this.#writer.label}: ${name} ${field} = ${value}`);
-    await this.#writer.peer.importUpdate(name, update, { principal: "ann" });
-    this.#values.push({ name, value, client: doc.clientID });
+    const { update, client, replaced } = setField(state, field, value);
+    this.#forget(replaced);
+    this.#steps.push(`${site.label}: ${name} ${field} = ${value}`);
+    await site.peer.importUpdate(name, update, { principal: "ann" });
+    this.#values.push({ name, value, client });
   }
 
   #forget(removed) {
@@ -139,13 +255,18 @@ export class StandbyRun {
     const next = this.#random.pick(this.#followers.filter(isConfirmed));
     if (next === undefined) return this.#failOver();
     this.#steps.push(`${old.label} is demoted, and ${next.label} promoted`);
+    const isCurrent = [old, next].every(({ peer }) => !this.#reports.earlier.has(peer.peerId));
+    const before = await idsOfConflicts(old.peer);
     await this.#lose(old);
     await this.#promote(next);
+    if (!isCurrent) return;
+    this.counts.cleanSwitchovers++;
+    assert.deepEqual(await idsOfConflicts(next.peer), before, "a confirmed switchover has changed the conflicts");
   }
 
   /** The promoted peer may be lost too, before it has searched. */
-  async #failOver() {
-    const candidates = this.#random.shuffled(this.#followers).slice(0, this.#random.chance(0.3) ? 2 : 1);
+  async #failOver(followers = this.#followers) {
+    const candidates = this.#random.shuffled(followers).slice(0, this.#random.chance(0.3) ? 2 : 1);
     for (const next of candidates) {
       this.#steps.push(`${this.#writer.label} is lost, and ${next.label} promoted`);
       await this.#lose(this.#writer);
@@ -156,6 +277,11 @@ export class StandbyRun {
   }
 
   async #promote(site) {
+    const { store } = lookUp(site.peer).replicas()[0].running;
+    const { conflicts: mark } = store.searchMarks.read();
+    const unsearched = new Set(store.listArrivals(mark, Number.MAX_SAFE_INTEGER).map(({ name }) => name));
+    this.#steps.push(`${site.label} has its mark at ${mark}, before ${JSON.stringify([...unsearched])}`);
+    if (mark > 0) this.counts.marked++;
     if (this.#random.chance(0.3)) await this.#restart(site);
     if (this.#random.chance(0.5)) schedulerOf(site.peer).hold("conflicts");
     this.#writer = site;
@@ -217,6 +343,22 @@ export class StandbyRun {
     this.#closed.add(value);
     await this.#settle();
   }
+}
+
+/** The edit of a new client that has `state`. */
+function setField(state, field, value) {
+  const doc = new Y.Doc();
+  if (state !== undefined) Y.applyUpdate(doc, state);
+  const data = doc.getMap("data");
+  const replaced = data.get(field);
+  let update;
+  doc.once("update", (made) => (update = made));
+  data.set(field, value);
+  return { update, client: doc.clientID, replaced };
+}
+
+async function idsOfConflicts(peer) {
+  return new Set((await peer.conflicts()).map(({ name, id }) => `${name} ${id}`));
 }
 
 async function isStored(peer, { name, client }) {

@@ -27,6 +27,7 @@ import type { LinkId } from "../event.ts";
 import type { Filling } from "../phase/filling.ts";
 import type { Lag } from "../lag/lag.ts";
 import type { Link } from "../links/link.ts";
+import type { SearchReports } from "../searches/search-reports.ts";
 import type { SetTree } from "../set-tree/set-tree.ts";
 import type { Store } from "../store.ts";
 import { isAnnouncement, isNothing } from "./difference.ts";
@@ -62,6 +63,7 @@ export interface ReconcilerParts {
   readonly emit: (effect: Effect) => void;
   readonly equal: (link: Link, now: number) => void;
   readonly lag: Pick<Lag, "verified">;
+  readonly searches: Pick<SearchReports, "forDigest">;
   readonly filling: Pick<Filling, "isNew" | "needsRounds" | "held">;
 }
 
@@ -124,9 +126,10 @@ export class Reconciler {
   }
 
   sendDigest(link: Link, answer: boolean): void {
-    const { tree, highWater } = this.#parts;
+    const { tree, highWater, searches } = this.#parts;
     const lastSequence = highWater.own;
-    link.send({ type: "digest", root: tree.root(), documents: tree.documents, answer, lastSequence });
+    const progress = searches.forDigest(link);
+    link.send({ type: "digest", root: tree.root(), documents: tree.documents, answer, lastSequence, progress });
   }
 
   /** Schedules a round, because something is known to be missing on this link. */

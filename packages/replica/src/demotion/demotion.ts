@@ -8,11 +8,10 @@
  */
 import type { Custody, Documents, Nodes, PeerId, ProcessId } from "@yarrow/protocol";
 import { DEMOTION_ROUND_MIN } from "@yarrow/protocol";
-import type { AttemptParts } from "../departure/attempt.ts";
 import type { Effect } from "../effect.ts";
 import type { Link } from "../links/link.ts";
 import { Drain } from "./drain.ts";
-import type { DemotionState, DrainStatus } from "./drain.ts";
+import type { DemotionState, DrainParts, DrainStatus } from "./drain.ts";
 
 /** How long a repeated demotion waits for a link that the previous one has just renewed. */
 const RELINK_MS = 3_000;
@@ -28,8 +27,7 @@ export interface ReplicaDemotionStatus {
   readonly peers: readonly PeerOutcome[];
 }
 
-export interface DemotionParts extends AttemptParts {
-  readonly askDigest: (link: Link) => void;
+export interface DemotionParts extends DrainParts {
   readonly emit: (effect: Effect) => void;
 }
 

@@ -8,6 +8,7 @@
  *    full disk accepts the same bytes again and again.
  * 4. A peer of an earlier release that cannot confirm still gets the data. It fetches the documents with its own rounds,
  *    and the descent is repeated until none differs.
+ * 5. A follower gets this peer's final search marks before it is asked to confirm.
  */
 import type { Custody, Documents, Nodes, PendingUpdate } from "@yarrow/protocol";
 import { DEMOTION_SINCE_VERSION, EPHEMERAL_SINCE_VERSION } from "@yarrow/protocol";
@@ -17,6 +18,7 @@ import { describeNames } from "../departure/describe-names.ts";
 import { OwnDifferences } from "../departure/own-differences.ts";
 import { Transfer } from "../departure/transfer.ts";
 import type { Link } from "../links/link.ts";
+import type { SearchReports } from "../searches/search-reports.ts";
 import { Request } from "./request.ts";
 import type { Question } from "./request.ts";
 
@@ -26,6 +28,8 @@ const PAUSES_MS = [0, 0, 100, 400, 1_000] as const;
 const FRUITLESS_MAX = 5;
 /** Differing documents that are looked at in one step. Higher: clients wait longer. */
 const KEYS_PER_STEP_MAX = 4_096;
+/** How often a drain looks whether this peer's searches have ended. */
+const SEARCHES_POLL_MS = 50;
 
 const ANSWER_TYPES = { "custody-ask": "custody", "documents-ask": "documents", "nodes-ask": "nodes" } as const;
 
@@ -37,6 +41,11 @@ export interface DrainStatus {
   readonly detail: string | undefined;
 }
 
+export interface DrainParts extends AttemptParts {
+  readonly askDigest: (link: Link) => void;
+  readonly searches: Pick<SearchReports, "isSearching">;
+}
+
 type Phase =
   | { readonly kind: "pausing"; readonly until: number }
   | { readonly kind: "asking"; readonly request: Request }
@@ -46,7 +55,7 @@ type Phase =
 
 export class Drain {
   readonly link: Link;
-  readonly #parts: AttemptParts;
+  readonly #parts: DrainParts;
   readonly #nextRound: () => number;
   readonly #transfer: Transfer;
   readonly #canConfirm: boolean;
@@ -57,13 +66,15 @@ export class Drain {
   /** Why this drain cannot end in a confirmation. */
   #flaw: string | undefined;
   #refusal: string | undefined;
+  /** Until when the request for a confirmation waits for this peer's searches. */
+  readonly #searchesUntil: number;
   #activeAt: number;
   #fruitless = 0;
   /** Invariant 4: the differing documents of the current descent, and the fewest of any complete one. */
   #differing = 0;
   #fewestDiffering = Number.POSITIVE_INFINITY;
 
-  constructor(parts: AttemptParts, link: Link, nextRound: () => number, now: number) {
+  constructor(parts: DrainParts, link: Link, nextRound: () => number, now: number) {
     this.link = link;
     this.#parts = parts;
     this.#nextRound = nextRound;
@@ -71,6 +82,7 @@ export class Drain {
     this.#differences = new OwnDifferences(parts.tree);
     this.#phase = { kind: "pausing", until: now };
     this.#activeAt = now;
+    this.#searchesUntil = now + parts.config.roleDrainMs;
     const { role, protocolMax } = link.hello!;
     const knowsCustody = protocolMax >= EPHEMERAL_SINCE_VERSION;
     this.#canConfirm = protocolMax >= DEMOTION_SINCE_VERSION || (knowsCustody && role === "writer");
@@ -134,7 +146,7 @@ export class Drain {
   }
 
   #advance(now: number): void {
-    const { config, credentials } = this.#parts;
+    const { config, credentials, searches, askDigest } = this.#parts;
     if (!this.#gather(now)) {
       this.#phase = { kind: "pausing", until: now };
       return;
@@ -151,6 +163,11 @@ export class Drain {
         `has the documents, but runs Yarrow ${release}, which cannot confirm a demotion until it is upgraded`,
       );
     }
+    if (this.link.beatsOut && now < this.#searchesUntil && searches.isSearching) {
+      this.#phase = { kind: "pausing", until: now + SEARCHES_POLL_MS };
+      return this.#noteActivity(now);
+    }
+    askDigest(this.link);
     const statements = credentials?.statements?.digest() ?? new Uint8Array();
     this.#ask({ type: "custody-ask", round, statements, pending: this.#pending[0] ?? [] }, now);
   }

@@ -6,6 +6,7 @@ import type { Credentials } from "../links/credentials.ts";
 import type { Link } from "../links/link.ts";
 import type { Filling } from "../phase/filling.ts";
 import type { Roles } from "../roles.ts";
+import type { SearchReports } from "../searches/search-reports.ts";
 import type { Replication } from "../step/replication.ts";
 import type { Departure } from "./departure.ts";
 
@@ -14,6 +15,7 @@ export interface CustodianParts {
   readonly departure: Departure;
   readonly filling: Filling;
   readonly roles: Roles;
+  readonly searches: Pick<SearchReports, "save">;
   readonly credentials?: Credentials | undefined;
   readonly emit: (effect: Effect) => void;
   readonly later: (task: (now: number) => void) => void;
@@ -28,7 +30,7 @@ export class Custodian {
 
   /** Stages the request's pending updates, and answers after the commit. */
   take(link: Link, ask: CustodyAsk, now: number): void {
-    const { replication, departure, roles, emit, later } = this.#parts;
+    const { replication, departure, roles, searches, emit, later } = this.#parts;
     const changes = ask.pending.map((pending) => replication.keepPending(link, pending, now));
     later(() => {
       if (link.state.kind !== "open") return;
@@ -37,6 +39,7 @@ export class Custodian {
       if (answer === "taken") {
         // A follower could never hand the data on, so its close does not wait for that.
         if (roles.role === "writer") departure.tookCustody();
+        else searches.save();
         emit({ type: "sync-disk" });
       }
       link.answer({ type: "custody", round: ask.round, answer });

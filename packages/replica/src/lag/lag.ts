@@ -21,6 +21,7 @@ import type { LinkId } from "../event.ts";
 import type { Link } from "../links/link.ts";
 import type { Links } from "../links/links.ts";
 import { MeteredBeats } from "../metered/metered-beats.ts";
+import type { SearchReports } from "../searches/search-reports.ts";
 import { describeReport, since } from "./lag-status.ts";
 import type { LagStatus, LinkLagStatus } from "./lag-status.ts";
 import type { LagMark } from "./link-lag.ts";
@@ -52,6 +53,7 @@ export interface LagParts {
   readonly role: () => Role;
   /** Schedules anti-entropy on a link that has a gap. */
   readonly suspect: (link: LinkId, now: number) => void;
+  readonly searches: Pick<SearchReports, "forBeat">;
 }
 
 export class Lag {
@@ -246,7 +248,8 @@ export class Lag {
         this.#parts.role() === "writer"
           ? writers.map((self) => ({ ...self, behindMs: own.heldMs }))
           : link.lag.vouchFor(writers, now);
-      link.send({ type: "beat", ...own, ...this.#committed, behind, writers: late });
+      const progress = this.#parts.searches.forBeat(link, now);
+      link.send({ type: "beat", ...own, ...this.#committed, behind, writers: late, progress });
     }
   }
 

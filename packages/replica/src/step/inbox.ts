@@ -189,11 +189,12 @@ export class Inbox {
   }
 
   #question(link: Link, message: Message, now: number): void {
-    const { reconciler, responder, verifier, lag, highWater } = this.#parts;
+    const { reconciler, responder, verifier, lag, highWater, searches } = this.#parts;
     if (link.state.kind !== "open" || (isCostly(message) && !link.takesAnswers)) return;
     if (isComparison(message)) return this.#parts.revocations.take(link, message, now);
     switch (message.type) {
       case "beat":
+        searches.take(link, message.progress);
         return lag.takeBeat(link, message, now);
       case "beat-ask":
         return lag.metered.takeAsk(link, message);
@@ -202,6 +203,7 @@ export class Inbox {
       case "recall":
         return highWater.recalled(link, message.sequence);
       case "digest":
+        searches.take(link, message.progress);
         highWater.told(link, message.lastSequence, now);
         return reconciler.takeDigest(link, message, now);
       case "custody":

@@ -35,6 +35,7 @@ import type { Link } from "../links/link.ts";
 import type { ExpressRepair } from "../anti-entropy/express-repair.ts";
 import type { MergeRecords } from "../anti-entropy/merge-records.ts";
 import type { UnstoredRevocations } from "../revocations/unstored-revocations.ts";
+import type { SearchReports } from "../searches/search-reports.ts";
 import type { SegmentSource } from "../store.ts";
 
 export interface ReplicationParts {
@@ -47,6 +48,7 @@ export interface ReplicationParts {
   readonly confirmations: Confirmations;
   readonly isolation: Isolation;
   readonly unstored: UnstoredRevocations;
+  readonly searches: Pick<SearchReports, "received">;
   readonly processId: ProcessId;
   readonly peerId: PeerId;
   readonly role: () => Role;
@@ -127,7 +129,10 @@ export class Replication {
     // The edit has overtaken the creation of its document. A follower's mark would never reach the writers.
     if (lacksOrigin && entry.pending.length > 0 && this.#parts.role() === "writer" && !isReservedName(message.name))
       catalog.joinFence(staged, [broughtMark(entry.incarnation)]);
-    if (changed) link.progressAt = now;
+    if (changed) {
+      link.progressAt = now;
+      this.#parts.searches.received(link, message.origin);
+    }
     if (!changed && !isOwed) return;
     const segments = usable.length === message.segments.length ? message.segments : usable;
     const madeOn = segments[0] === first ? message.madeOn : undefined;
@@ -149,7 +154,10 @@ export class Replication {
         received += difference.update.length;
       });
     }
-    if (changed > 0) link.progressAt = now;
+    if (changed > 0) {
+      link.progressAt = now;
+      this.#parts.searches.received(link);
+    }
     merges.received(link, changed, received, now);
     return changed;
   }

@@ -8,6 +8,7 @@
  *    even if another user had written it.
  * 3. A repair may lose attributions whose edits survive, and then moves the pruning watermark past every position. With
  *    such a position, or none, recording starts again where it first did, and adds only what the ledgers lack.
+ * 4. A follower has no local edits, so its position skips its rows, and a promotion need not read them.
  */
 import type { ArrivalSequence, Fact } from "@yarrow/replica";
 import { nextTurn } from "../../base/time/background.ts";
@@ -47,6 +48,7 @@ const PROBLEM_MS = 600_000;
 export interface RecorderParts extends LedgerHost, PrunerParts {
   readonly scheduler: Scheduler;
   readonly isEnabled: boolean;
+  readonly isFollower: () => boolean;
   readonly host: Pick<HandleHost, "refusal" | "requests">;
   readonly problems: Problems;
   readonly historyMs: number;
@@ -67,6 +69,8 @@ export class AuthorRecorder {
   #through: ArrivalSequence = 0;
   /** The rows up to here are read for a second time (rule 3). */
   readonly #repeatsThrough: ArrivalSequence = 0;
+  /** Later rows have arrived on a follower. Undefined on a writer, and if earlier rows wait for a promotion. */
+  #followsAfter: ArrivalSequence | undefined;
   readonly #nextBatch: Deadline;
   readonly #idle: Deadline;
   #running: Promise<void> | undefined;
@@ -98,12 +102,19 @@ export class AuthorRecorder {
     return this.#isRecording() ? this.#through : undefined;
   }
 
+  /** The last log row whose local edits are attributed, in any role. It is 0 if this peer records no authors. */
+  get readThrough(): ArrivalSequence {
+    return this.#through;
+  }
+
   /** Records what the previous process left in the log. */
   start(): void {
+    this.#noteRole();
     this.#schedule();
   }
 
   observe(fact: Fact): void {
+    if (fact.kind === "role") this.#noteRole();
     if (fact.kind === "committed" || fact.kind === "role") this.#schedule();
   }
 
@@ -165,6 +176,15 @@ export class AuthorRecorder {
     return this.#parts.isEnabled && !this.#isStopped && this.#parts.host.refusal() === undefined;
   }
 
+  #noteRole(): void {
+    const { store, isEnabled, isFollower } = this.#parts;
+    this.#followsAfter = isEnabled && isFollower() ? store.lastSequence() : undefined;
+  }
+
+  #isFollowing(): boolean {
+    return this.#followsAfter !== undefined && !this.#isStopped && this.#parts.isFollower();
+  }
+
   #pending(): string | undefined {
     const isBehind = this.#isRecording() && this.#through < this.#parts.store.lastSequence();
     if (!isBehind && this.#pruningBatches === 0) return undefined;
@@ -176,7 +196,7 @@ export class AuthorRecorder {
   }
 
   #schedule(): void {
-    if (!this.#isRecording()) return;
+    if (!this.#isRecording() && !this.#isFollowing()) return;
     // The rows must be read before they leave a very short history window.
     const delayMs = Math.min(RECORD_INTERVAL_MS, this.#parts.historyMs / 2);
     this.#nextBatch.within(delayMs);
@@ -192,6 +212,7 @@ export class AuthorRecorder {
 
   async #record(): Promise<void> {
     const { store } = this.#parts;
+    if (this.#isFollowing()) await this.#skipFollowed();
     if (!this.#isRecording()) return;
     for (const end = store.lastSequence(); this.#through < end;) {
       const isRepeat = this.#through < this.#repeatsThrough;
@@ -207,6 +228,20 @@ export class AuthorRecorder {
       this.#through = through;
       void this.#storePosition(gathered);
     }
+  }
+
+  /** Rule 4. Earlier rows may be from this peer's time as a writer, so they are read. */
+  async #skipFollowed(): Promise<void> {
+    const { store } = this.#parts;
+    const before = this.#through;
+    while (this.#isFollowing() && this.#through < this.#followsAfter!) {
+      const { gathered, through } = await this.#gather(this.#through, this.#followsAfter!, "local");
+      if (gathered.length > 0) this.#followsAfter = undefined;
+      else this.#through = through;
+    }
+    if (!this.#isFollowing()) return;
+    this.#through = store.syncs.peek(() => store.lastSequence());
+    if (this.#through > before && this.#pruningBatches === 0) store.authorsMark.write(this.#through);
   }
 
   /** Resolves to false if some had to be postponed. */

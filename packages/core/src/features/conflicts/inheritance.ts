@@ -3,34 +3,44 @@
  * authors of edits that it had already replicated. It is a handler of the queue of names, beside the searcher, so new
  * edits do not wait behind it.
  *
- * 1. No message says how far a writer has come, and one with a backlog can be hours behind. So every document that has
- *    changed since this peer became a follower is searched, the latest first. A search adds only what the ledgers lack,
- *    and they keep the ids of resolved conflicts.
+ * 1. A writer with a backlog can be hours behind. So every document that has changed after the search marks
+ *    is searched, the latest first. A search adds only what the ledgers lack, and they keep the ids of resolved conflicts.
  * 2. A follower cannot tell a connected editor's edit from any other, so no conflict is skipped, as after a restart.
  *    Nor is a document's first update: a follower that catches up gets it in one piece, with the edits that met in it.
  * 3. The rows are noted in the store until all work is done, so a restart begins again.
+ * 4. A search that runs out of time moves to a handler of its own, for which neither other documents nor listings wait.
  */
-import { isAlive } from "@yarrow/protocol";
+import { YarrowError, isAlive } from "@yarrow/protocol";
+import type { SearchMarks } from "@yarrow/protocol";
 import { RESERVED_PREFIX, isReservedName } from "@yarrow/replica";
-import type { ArrivalSequence } from "@yarrow/replica";
+import type { ArrivalSequence, Fact } from "@yarrow/replica";
+import { WORK_TIMEOUT_MS } from "../../base/limits.ts";
 import type { LogLine } from "../../base/monitoring/log.ts";
 import { nextTurn } from "../../base/time/background.ts";
+import type { Deadline, Scheduler } from "../../base/time/scheduler.ts";
 import type { DueNames, Handler, NameQueue, Work } from "../../engine/name-queue.ts";
 import type { Followed, Inherited } from "../../store/metadata/followed-mark.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import type { AuthorRecorder } from "../authors/author-recorder.ts";
-import { INHERITED_DOCUMENTS_MAX, INHERITED_RECENT_MS, INHERITED_ROWS_MAX } from "./limits.ts";
+import {
+  INHERITED_DOCUMENTS_MAX,
+  INHERITED_RECENT_MS,
+  INHERITED_ROWS_MAX,
+  INHERITED_TIMEOUT_MAX_MS,
+  MARKS_WRITE_MS,
+} from "./limits.ts";
 
 export interface InheritanceParts {
   readonly store: SqliteStore;
   readonly queue: NameQueue;
+  readonly scheduler: Scheduler;
   readonly recorder: AuthorRecorder;
   readonly isFollower: () => boolean;
   readonly assertOpen: () => void;
   readonly options: { readonly log: (line: LogLine) => void };
 }
 
-type Search = (name: string, inherited: Inherited, work: Work) => Promise<boolean>;
+type Search = (name: string, inherited: Inherited, work: Work, timeoutMs?: number) => Promise<boolean>;
 
 /** The two tasks that are about the whole log have names that no document has. */
 const SCAN = `${RESERVED_PREFIX}inherited/documents`;
@@ -42,22 +52,52 @@ export class Inheritance implements Handler {
   readonly #parts: InheritanceParts;
   readonly #search: Search;
   readonly #due: DueNames;
+  readonly #dueLong: DueNames;
+  /** The time limit for the next attempt at each document whose search has run out of time. */
+  readonly #timeoutsMs = new Map<string, number>();
   /** The tasks and documents that are not done with the present `inherited`. */
   readonly #left = new Set<string>();
   #followed: Followed;
-  /** The position before the first row from `recentMs` on. The scan sets it. */
-  #recentAfter: ArrivalSequence = 0;
+  #ownThrough: ArrivalSequence;
+  #marks: SearchMarks;
+  readonly #marksWrite: Deadline;
 
   constructor(parts: InheritanceParts, search: Search) {
     this.#parts = parts;
     this.#search = search;
     this.#followed = parts.store.followedMark.read();
+    this.#ownThrough = this.#followed.followsAfter ?? 0;
+    this.#marks = parts.store.searchMarks.read();
+    this.#marksWrite = parts.scheduler.deadline("conflicts", () => this.writeMarks());
     this.#due = parts.queue.register("conflicts", this);
+    this.#dueLong = parts.queue.register("conflicts", {
+      dueAfter: () => [],
+      handle: (name, work) => this.#attempt(name, work, this.#timeoutsMs.get(name)),
+    });
   }
 
   /** The log position at which this peer became a follower. Undefined on a writer. */
   get followsAfter(): ArrivalSequence | undefined {
     return this.#followed.followsAfter;
+  }
+
+  /** On a follower, the position up to which it has searched its rows as a writer, or has those searches due. */
+  get ownThrough(): ArrivalSequence {
+    return this.#followed.followsAfter === undefined ? Number.POSITIVE_INFINITY : this.#ownThrough;
+  }
+
+  /**
+   * Whether the searcher's queue has all searches that this peer owes. A writer that has become a follower through its
+   * configuration has dropped its own.
+   */
+  get knowsOwnWork(): boolean {
+    const { followsAfter = 0, inherited } = this.#followed;
+    return inherited === undefined && (followsAfter > 0 || !this.#parts.isFollower());
+  }
+
+  /** The positions up to which a writer has recorded the conflicts and the authors. */
+  get marks(): SearchMarks {
+    return this.#marks;
   }
 
   get isDone(): boolean {
@@ -67,7 +107,35 @@ export class Inheritance implements Handler {
   /** Call it just before a writer stores the follower's role, so that one transaction has both. */
   noteDemotion(): void {
     const { store } = this.#parts;
-    this.#note({ followsAfter: store.syncs.peek(() => store.lastSequence()) });
+    this.#ownThrough = store.syncs.peek(() => store.lastSequence());
+    this.#note({ followsAfter: this.#ownThrough });
+  }
+
+  /** Call it before the queue gets the fact. Internal records can still be committed after `noteDemotion`. */
+  observe(fact: Fact): void {
+    const { store, queue } = this.#parts;
+    if (fact.kind !== "committed" || this.#ownThrough === 0 || this.#ownThrough !== queue.observed) return;
+    if (fact.names.every(isReservedName)) this.#ownThrough = store.lastSequence();
+  }
+
+  /**
+   * A writer that has deleted a document equals this peer, even if it has never seen another writer's edits of it. Those
+   * wait here for their rescue, and the marks wait with them.
+   */
+  advance(offered: SearchMarks): void {
+    const { store, queue } = this.#parts;
+    const conflicts = Math.max(this.#marks.conflicts, offered.conflicts);
+    const authors = Math.max(this.#marks.authors, offered.authors);
+    if (conflicts === this.#marks.conflicts && authors === this.#marks.authors) return;
+    if (!queue.isSafeThrough("lineage", Math.max(conflicts, authors))) return;
+    this.#marks = { conflicts, authors };
+    store.searchMarks.move(this.#marks);
+    this.#marksWrite.within(MARKS_WRITE_MS);
+  }
+
+  writeMarks(): void {
+    this.#marksWrite.clear();
+    this.#parts.store.searchMarks.write();
   }
 
   /** See {@link DueNames.finish}. */
@@ -92,20 +160,47 @@ export class Inheritance implements Handler {
   }
 
   async handle(name: string, work: Work): Promise<boolean> {
+    if (!this.#timeoutsMs.has(name)) {
+      try {
+        return await this.#attempt(name, work);
+      } catch (error) {
+        if (!this.#timeoutsMs.has(name)) throw error;
+      }
+    }
+    this.#dueLong.add(name, work.after);
+    return true;
+  }
+
+  async #attempt(name: string, work: Work, timeoutMs?: number): Promise<boolean> {
     const { inherited } = this.#followed;
     if (inherited === undefined) return true;
-    if (!(await this.#do(name, inherited, work))) return false;
+    try {
+      if (!(await this.#do(name, inherited, work, timeoutMs))) return false;
+    } catch (error) {
+      if (error instanceof YarrowError && error.code === "YARROW_TIMEOUT")
+        this.#timeoutsMs.set(name, Math.min(INHERITED_TIMEOUT_MAX_MS, 2 * (timeoutMs ?? WORK_TIMEOUT_MS)));
+      throw error;
+    }
     // After another promotion, the work is due again.
     if (this.#followed.inherited !== inherited) return true;
     this.#left.delete(name);
+    this.#timeoutsMs.delete(name);
     if (this.isDone) this.#note({ inherited: undefined });
     return true;
   }
 
-  #do(name: string, inherited: Inherited, work: Work): Promise<boolean> {
+  #do(name: string, inherited: Inherited, work: Work, timeoutMs: number | undefined): Promise<boolean> {
     if (name === SCAN) return this.#scan(inherited).then(() => true);
-    if (name === AUTHORS) return this.#parts.recorder.recordInherited(this.#recentAfter, inherited.through);
-    return this.#search(name, { ...inherited, after: work.after }, work);
+    if (name === AUTHORS) return this.#recordAuthors(inherited);
+    return this.#search(name, { ...inherited, after: work.after }, work, timeoutMs);
+  }
+
+  async #recordAuthors({ after, through, recentMs }: Inherited): Promise<boolean> {
+    const { store, recorder, assertOpen } = this.#parts;
+    await store.syncs.synced();
+    assertOpen();
+    const unrecordedAfter = Math.max(after, this.#marks.authors);
+    return recorder.recordInherited(positionBefore(store, recentMs, unrecordedAfter, through), through);
   }
 
   #note(change: Partial<Followed>): void {
@@ -116,9 +211,11 @@ export class Inheritance implements Handler {
   #inherit(after: ArrivalSequence): void {
     const { store, options } = this.#parts;
     const through = store.lastSequence();
-    if (through <= after) return this.#note({ followsAfter: undefined });
+    const { conflicts, authors } = this.#marks;
+    this.#ownThrough = 0;
+    if (through <= Math.max(after, Math.min(conflicts, authors))) return this.#note({ followsAfter: undefined });
     const recentMs = Math.max(0, Math.floor(store.lastArrivalMs()) - INHERITED_RECENT_MS);
-    if (store.prunedThrough() > after) {
+    if (store.prunedThrough() > Math.max(after, conflicts)) {
       const expiredMs = store.prunedThroughMs();
       const message = "some history has expired; only later edits are searched for the former writer's conflicts";
       const fields = { since: new Date(expiredMs).toISOString() };
@@ -136,19 +233,18 @@ export class Inheritance implements Handler {
   async #scan(inherited: Inherited): Promise<void> {
     const { store, assertOpen, options } = this.#parts;
     const { through, recentMs } = inherited;
-    const after = Math.max(inherited.after, through - INHERITED_ROWS_MAX);
+    const unsearchedAfter = Math.max(inherited.after, this.#marks.conflicts);
+    const after = Math.max(unsearchedAfter, through - INHERITED_ROWS_MAX);
     /** When each document last changed, in that order. */
     const changedMs = new Map<string, number>();
     const oldest = changedMs.entries();
     let omittedMs: number | undefined;
-    this.#recentAfter = after;
     for (let position = after; position < through; await nextTurn()) {
       await store.syncs.synced();
       assertOpen();
       const rows = store.listArrivals(position, ROWS_PER_READ);
-      if (position === after && after > inherited.after) omittedMs = rows[0]?.arrivedMs;
+      if (position === after && after > unsearchedAfter) omittedMs = rows[0]?.arrivedMs;
       for (const { name, incarnation, sequence, arrivedMs } of rows) {
-        if (arrivedMs < recentMs) this.#recentAfter = sequence;
         if (sequence > through || !isAlive(incarnation) || isReservedName(name)) continue;
         changedMs.delete(name);
         changedMs.set(name, arrivedMs);
@@ -169,4 +265,16 @@ export class Inheritance implements Handler {
       this.#due.add(name, after);
     }
   }
+}
+
+/** The position between `after` and `through` before the first row that arrived from `ms` on. Arrival times never decrease. */
+function positionBefore(store: SqliteStore, ms: number, after: ArrivalSequence, through: ArrivalSequence): number {
+  let low = after;
+  for (let high = through; low < high;) {
+    const middle = Math.floor((low + high) / 2);
+    const [next] = store.listArrivals(middle, 1);
+    if (next !== undefined && next.arrivedMs < ms) low = next.sequence;
+    else high = middle;
+  }
+  return low;
 }

@@ -34,6 +34,10 @@ export const INHERITED_RECENT_MS = 60_000;
 export const INHERITED_DOCUMENTS_MAX = 50_000;
 /** The log rows in which it looks for them. */
 export const INHERITED_ROWS_MAX = 1_000_000;
+/** Each time that such a search has run out of time, its time limit doubles, up to this. */
+export const INHERITED_TIMEOUT_MAX_MS = 7 * 86_400_000;
+/** A follower's search marks are handed to the store this long after they have moved. */
+export const MARKS_WRITE_MS = 5_000;
 
 /** Log rows that are checked on the event loop, instead of being searched in the worker thread. */
 export const CHECK_ROWS_MAX = 256;

@@ -19,7 +19,7 @@ import { isVersionId } from "../../companions/stored-version.ts";
 import { checkPageLimit } from "../../documents/document-detail.ts";
 import { EMPTY_STATE, EMPTY_UPDATE } from "../../documents/writer.ts";
 import type { Edit, StateWrite } from "../../documents/writer.ts";
-import type { RunTask, TaskRunner } from "../../engine/tasks.ts";
+import type { RunTask } from "../../engine/tasks.ts";
 import { listNames } from "../../scopes/combine.ts";
 import type { ServedNames } from "../../scopes/served-names.ts";
 import type { PeerVersions } from "../versions/peer-versions.ts";
@@ -43,8 +43,7 @@ import type { Acting } from "../../documents/actor.ts";
 
 export interface PeerConflictsParts extends SearcherParts, IndexParts, TrailingFilesParts {
   readonly deletedStateWaitMs: number;
-  readonly tasks: TaskRunner;
-  readonly replica: Pick<Replica, "status" | "sites">;
+  readonly replica: Pick<Replica, "status" | "sites" | "reportSearches">;
   readonly clock: () => number;
   readonly names: ServedNames;
   readonly versions: PeerVersions;

@@ -9,14 +9,14 @@
  * 3. Changes are checked against the outline that the document's last search has left.
  */
 import { Outline } from "@yarrow/content";
-import type { Incarnation } from "@yarrow/protocol";
+import type { Incarnation, SearchMarks } from "@yarrow/protocol";
 import { isReservedName } from "@yarrow/replica";
-import type { ArrivalSequence, DocumentRow, Fact, LogRow } from "@yarrow/replica";
+import type { ArrivalSequence, DocumentRow, Fact, LogRow, Replica } from "@yarrow/replica";
 import { Cache } from "../../base/caches/cache.ts";
 import { performance } from "../../base/time/performance.ts";
 import type { Writer } from "../../documents/writer.ts";
 import type { Change, DueNames, Handler, Work } from "../../engine/name-queue.ts";
-import type { RunTask } from "../../engine/tasks.ts";
+import type { RunTask, TaskRunner } from "../../engine/tasks.ts";
 import type { LogMark } from "../../store/metadata/log-mark.ts";
 import type { Inherited } from "../../store/metadata/followed-mark.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
@@ -46,6 +46,8 @@ import { WriteBases } from "./write-bases.ts";
 
 export interface SearcherParts extends InheritanceParts {
   readonly writer: Writer;
+  readonly tasks: TaskRunner;
+  readonly replica: Pick<Replica, "reportSearches">;
   readonly editorSchema: string | undefined;
   readonly ignoreConflicts: readonly string[];
   /** Merges what it can of the hidden content in the types with these encoded ids. Resolves to whether it has written anything. */
@@ -105,6 +107,14 @@ export class Searcher implements Handler {
     this.#unknownThrough = parts.store.lastSequence();
     this.due = parts.queue.register("conflicts", this);
     this.#inheritance = new Inheritance(parts, (...search) => this.#searchInherited(...search));
+    parts.replica.reportSearches({
+      otherWriters: parts.store.otherWriters,
+      done: () => this.#done(),
+      ownThrough: () => this.#inheritance.ownThrough,
+      marks: () => this.#inheritance.marks,
+      advance: (offered) => this.#inheritance.advance(offered),
+      save: () => parts.store.searchMarks.save(),
+    });
   }
 
   /** The edits of an outage arrive in one piece, and users see doubled elements until they have been searched. */
@@ -132,6 +142,7 @@ export class Searcher implements Handler {
   }
 
   observe(fact: Fact): void {
+    this.#inheritance.observe(fact);
     if (fact.kind === "link-up") this.#linkedAtMs = performance.now();
     if (fact.kind === "merged" && fact.isProven === true) this.#proven.add(fact.name);
     if (fact.kind === "merged" && fact.isBulk) this.#noteSkipped(fact.name);
@@ -145,6 +156,7 @@ export class Searcher implements Handler {
   }
 
   dueAfter({ name, kind, replayed = Infinity }: Change): string[] {
+    if (replayed <= this.#inheritance.marks.conflicts) return [];
     const isDue = kind === "merged" ? !isReservedName(name) : kind === "written" && this.#isDueAfterCommit(name);
     // A demoted writer keeps the searches that it has left, until another writer has recorded their conflicts.
     const isOwn = !this.#parts.isFollower() || replayed <= (this.#inheritance.followsAfter ?? 0);
@@ -171,6 +183,11 @@ export class Searcher implements Handler {
       if (codeOf(error) !== "YARROW_FOLLOWER") this.#failed.add(name);
       throw error;
     });
+  }
+
+  #done(): SearchMarks {
+    if (!this.#inheritance.knowsOwnWork) return { conflicts: 0, authors: 0 };
+    return { conflicts: this.due.through(), authors: this.#parts.recorder.readThrough };
   }
 
   #isDueAfterCommit(name: string): boolean {
@@ -211,12 +228,13 @@ export class Searcher implements Handler {
     return isRecorded;
   }
 
-  async #searchInherited(name: string, inherited: Inherited, work: Work): Promise<boolean> {
-    const { editorSchema: schema, ignoreConflicts: ignored } = this.#parts;
+  async #searchInherited(name: string, inherited: Inherited, work: Work, timeoutMs?: number): Promise<boolean> {
+    const { editorSchema: schema, ignoreConflicts: ignored, tasks } = this.#parts;
+    const run = timeoutMs === undefined ? this.#run : tasks.of<typeof TASKS>("conflicts", undefined, { timeoutMs });
     const startedMs = performance.now();
     work.atRisk = MAY_BE_HIDDEN;
     try {
-      const found = await this.#run("searchInherited", name, inherited, { schema, ignored });
+      const found = await run("searchInherited", name, inherited, { schema, ignored });
       this.#failedInherited.delete(name);
       const isRecorded = await this.#record(name, found, work);
       // Until the index knows the ledger, typing next to the hidden content would cause no search.

@@ -10,7 +10,7 @@ export class LogMark {
   constructor(
     connection: Connection,
     key:
-      | `${"authors" | "lineage" | "conflicts" | "files" | "swept"}_through`
+      | `${"authors" | "lineage" | "conflicts" | "files" | "swept" | "searched" | "attributed"}_through`
       | "recording_from"
       | `removed_after ${string}`,
   ) {

@@ -1,0 +1,41 @@
+/** The optional last field of `digest` and `beat` since version 10. Trailing bytes without its marker belong to a later version. */
+import type { Encoder } from "./encode-fields.ts";
+import { raw, uint } from "./encode-fields.ts";
+import type { Reader } from "./reader.ts";
+
+/** The positions in one peer's log up to which the conflicts and the authors are recorded. */
+export interface SearchMarks {
+  readonly conflicts: number;
+  readonly authors: number;
+}
+
+/** The sender's marks. Neither is beyond `position`. */
+export interface SearchProgress extends SearchMarks {
+  /** The end of the sender's log. */
+  readonly position: number;
+  /** The fingerprint of the sender's documents at that position. */
+  readonly root: Uint8Array;
+}
+
+const MARKER = 10;
+const ROOT_BYTES = 16;
+
+/** A digest has the root already, and so passes `withRoot: false`. */
+export function encodeProgress(encoder: Encoder, progress: SearchProgress | undefined, withRoot: boolean): void {
+  if (progress === undefined) return;
+  const { position, conflicts, authors, root } = progress;
+  uint(encoder, MARKER);
+  uint(encoder, position);
+  uint(encoder, position - conflicts);
+  uint(encoder, position - authors);
+  if (withRoot) raw(encoder, root);
+}
+
+export function decodeProgress(reader: Reader, root?: Uint8Array): { readonly progress?: SearchProgress } {
+  if (reader.remaining <= 3 || reader.byte() !== MARKER) return {};
+  const position = reader.varUint();
+  const conflicts = position - reader.varUint();
+  const authors = position - reader.varUint();
+  if (conflicts < 0 || authors < 0) reader.fail("a search mark before the start of the log");
+  return { progress: { position, conflicts, authors, root: root ?? reader.take(ROOT_BYTES) } };
+}

@@ -1,0 +1,77 @@
+/**
+ * The writers whose searches this one relies on. Only the writer that took an edit knows whether it was made offline, and a
+ * writer that catches up gets merged states, in which it cannot find every conflict. They are stored, because one may stay away.
+ */
+import type { PeerId } from "@yarrow/protocol";
+import type { ArrivalSequence } from "../store.ts";
+
+/** Each writer whose search is awaited, with our log position after the last content that depends on it. */
+export type AwaitedWriters = ReadonlyMap<PeerId, ArrivalSequence>;
+
+export interface OtherWritersStore {
+  /** Undefined if this peer has never been a writer with a link to another writer. */
+  read(): AwaitedWriters | undefined;
+  /** Stores them with the next transaction. */
+  write(awaited: AwaitedWriters): void;
+}
+
+/** Further writers share one entry with those that have no link to this peer. It ends only with its history. */
+const AWAITED_MAX = 256;
+const UNKNOWN_WRITERS = "0".repeat(32) as PeerId;
+/** The store may await more than is needed. These two keep most commits from changing it. */
+const STORED_AHEAD_ROWS = 1_000;
+const STORE_RELEASES_MS = 10_000;
+
+export class OtherWriters {
+  readonly #store: OtherWritersStore;
+  readonly #awaited = new Map<PeerId, ArrivalSequence>();
+  #stored: AwaitedWriters | undefined;
+  #releasesStoredAt = Number.NEGATIVE_INFINITY;
+
+  constructor(store: OtherWritersStore, lastSequence: ArrivalSequence) {
+    this.#store = store;
+    this.#stored = store.read();
+    for (const [peerId, through] of this.#stored ?? []) this.#awaited.set(peerId, Math.min(through, lastSequence));
+  }
+
+  /** Whether this writer has ever had a link to another one. */
+  get exist(): boolean {
+    return this.#stored !== undefined;
+  }
+
+  get awaited(): AwaitedWriters {
+    return this.#awaited;
+  }
+
+  noteLink(): void {
+    if (!this.exist) this.#save();
+  }
+
+  /** Call it before the content is committed. */
+  add(peerId: PeerId | undefined, through: ArrivalSequence): void {
+    const fits = peerId !== undefined && (this.#awaited.has(peerId) || this.#awaited.size < AWAITED_MAX);
+    const key = fits ? peerId : UNKNOWN_WRITERS;
+    this.#awaited.set(key, through);
+    if (through > (this.#stored?.get(key) ?? 0)) this.#save();
+  }
+
+  /** `doneThrough` gives the position up to which a writer no longer has to be awaited. */
+  release(doneThrough: (peerId: PeerId) => ArrivalSequence): void {
+    for (const [peerId, through] of this.#awaited) if (through <= doneThrough(peerId)) this.#awaited.delete(peerId);
+  }
+
+  wake(now: number): void {
+    if ((this.#stored?.size ?? 0) <= this.#awaited.size || now < this.#releasesStoredAt + STORE_RELEASES_MS) return;
+    this.#releasesStoredAt = now;
+    this.#save();
+  }
+
+  #save(): void {
+    const ahead = ([peerId, through]: [PeerId, ArrivalSequence]): [PeerId, ArrivalSequence] => {
+      const stored = this.#stored?.get(peerId) ?? 0;
+      return [peerId, through <= stored ? stored : through + STORED_AHEAD_ROWS];
+    };
+    this.#stored = new Map(Array.from(this.#awaited, ahead));
+    this.#store.write(this.#stored);
+  }
+}

@@ -1,0 +1,200 @@
+/**
+ * Tells followers how far the log is searched, and moves a follower's marks. `README.md` has the invariant.
+ *
+ * Guards
+ * 1. A report counts only while both roots are equal. The follower then has the findings, and nothing that the sender lacks.
+ * 2. A mark moves only to a position at which the roots were equal, and which the sender's mark has reached.
+ * 3. A follower that is linked with writers needs the reports of all of them.
+ * 4. A follower passes on its own marks, and vouches beyond them only for the rows that it had as a writer.
+ * 5. A writer vouches for content from other writers only once they have searched it too.
+ * 6. Each writer records only its own users, so one that has met another writer vouches for no authors.
+ */
+import type { PeerId, ProcessId, SearchMarks, SearchProgress } from "@yarrow/protocol";
+import { equalBytes } from "@yarrow/protocol";
+import type { Link } from "../links/link.ts";
+import type { Links } from "../links/links.ts";
+import type { HighWater } from "../membership/high-water.ts";
+import type { SetTree } from "../set-tree/set-tree.ts";
+import type { ArrivalSequence, Store } from "../store.ts";
+import { EqualPositions } from "./equal-positions.ts";
+import { OtherWriters } from "./other-writers.ts";
+import type { OtherWritersStore } from "./other-writers.ts";
+
+/** The part of the peer that searches. It is called during a step. */
+export interface Searches {
+  readonly otherWriters: OtherWritersStore;
+  /** The positions up to which this peer has no work of its own left. */
+  done(): SearchMarks;
+  /** The position up to which the rows are from this peer's time as a writer. Infinite while it is one. */
+  ownThrough(): ArrivalSequence;
+  marks(): SearchMarks;
+  /** Offers later marks. An offer that is declined comes again with the next report. */
+  advance(marks: SearchMarks): void;
+  /** Commits the marks. */
+  save(): void;
+}
+
+export interface SearchReportsParts {
+  readonly store: Store;
+  readonly tree: SetTree;
+  readonly highWater: HighWater;
+  readonly links: Links;
+}
+
+/** The shortest time between two beats with a report, and the time after which an unchanged one is repeated. */
+const REPORT_MS = 100;
+const REPEAT_MS = 1_000;
+
+interface LinkState {
+  readonly equal: EqualPositions;
+  /** The other peer's latest marks, as positions in our log. Undefined until they have reached an equal position. */
+  conflicts?: ArrivalSequence | undefined;
+  authors?: ArrivalSequence | undefined;
+  lastBeat?: { readonly at: number; readonly progress: SearchProgress };
+}
+
+export class SearchReports {
+  readonly #parts: SearchReportsParts;
+  readonly #links = new WeakMap<Link, LinkState>();
+  #own: { readonly searches: Searches; readonly others: OtherWriters } | undefined;
+  /** The result of `Searches.done` in this step, which takes time in proportion to the backlog. */
+  #done: SearchMarks | undefined;
+
+  constructor(parts: SearchReportsParts) {
+    this.#parts = parts;
+  }
+
+  /** Without this call, the replica neither sends nor takes reports. */
+  connect(searches: Searches): void {
+    this.#own = { searches, others: new OtherWriters(searches.otherWriters, this.#parts.store.lastSequence()) };
+  }
+
+  /** Whether a demoted peer has searches left that will still move the marks of its followers. */
+  get isSearching(): boolean {
+    const searches = this.#own?.searches;
+    return searches !== undefined && searches.done().conflicts < searches.ownThrough();
+  }
+
+  linkOpened(link: Link): void {
+    if (isBetweenWriters(link)) this.#own?.others.noteLink();
+  }
+
+  /** Call when content from this link has been staged. `origin` is the process that has broadcast it. */
+  received(link: Link, origin: ProcessId | undefined = link.processId): void {
+    if (this.#own === undefined || !isBetweenWriters(link)) return;
+    const { links, highWater } = this.#parts;
+    const source = origin === link.processId ? link : links.open().find(({ processId }) => processId === origin);
+    this.#own.others.add(source?.peerId, highWater.own + 1);
+  }
+
+  /** A follower is told what this peer vouches for, and a writer what it has done itself. */
+  forDigest(link: Link): SearchProgress | undefined {
+    if (this.#own === undefined || (!link.beatsOut && link.hello?.role !== "writer")) return undefined;
+    const { searches, others } = this.#own;
+    const done = (this.#done ??= searches.done());
+    const { conflicts, authors } = link.beatsOut ? this.#vouch(done, searches, others) : done;
+    const position = this.#parts.store.lastSequence();
+    const root = this.#parts.tree.root();
+    return { position, root, conflicts: Math.min(conflicts, position), authors: Math.min(authors, position) };
+  }
+
+  /** Most beats carry no report. */
+  forBeat(link: Link, now: number): SearchProgress | undefined {
+    const state = this.#state(link);
+    const last = state.lastBeat;
+    if (last !== undefined && now - last.at < REPORT_MS) return undefined;
+    const progress = this.forDigest(link);
+    if (progress === undefined) return undefined;
+    if (last !== undefined && now - last.at < REPEAT_MS && isSame(last.progress, progress)) return undefined;
+    state.lastBeat = { at: now, progress };
+    return progress;
+  }
+
+  /** Call when nothing is staged. */
+  take(link: Link, progress: SearchProgress | undefined): void {
+    const { tree, highWater } = this.#parts;
+    if (this.#own === undefined || progress === undefined || !equalBytes(progress.root, tree.root())) return;
+    const state = this.#state(link);
+    state.equal.add(progress.position, highWater.own);
+    state.conflicts = state.equal.ours(progress.conflicts);
+    state.authors = state.equal.ours(progress.authors);
+    if (link.beatsIn) this.#advance(link, this.#own.searches);
+    else this.#release(this.#own.others);
+  }
+
+  /** Commits the marks, so that a crash after a confirmed demotion does not lose them. Call when nothing is staged. */
+  save(): void {
+    this.#own?.searches.save();
+  }
+
+  wake(now: number): void {
+    this.#done = undefined;
+    this.#own?.others.wake(now);
+  }
+
+  nextDeadline(): number {
+    return Number.POSITIVE_INFINITY;
+  }
+
+  #advance(link: Link, searches: Searches): void {
+    const writers = this.#writers();
+    const states = (writers.length > 0 ? writers : [link]).map((one) => this.#state(one));
+    searches.advance({
+      conflicts: Math.min(...states.map(({ conflicts = 0 }) => conflicts)),
+      authors: Math.min(...states.map(({ authors = 0 }) => authors)),
+    });
+  }
+
+  #vouch(done: SearchMarks, searches: Searches, others: OtherWriters): SearchMarks {
+    const own = searches.ownThrough();
+    this.#release(others);
+    const marks = searches.marks();
+    return {
+      conflicts: Math.max(marks.conflicts, Math.min(done.conflicts, own, this.#searchedByOthers(others))),
+      authors: Math.max(marks.authors, others.exist ? 0 : Math.min(done.authors, own)),
+    };
+  }
+
+  #release(others: OtherWriters): void {
+    if (others.awaited.size === 0) return;
+    // No promotion can search rows that have expired.
+    const expired = this.#parts.store.prunedThrough();
+    const byWriters = this.#searchedBy(this.#writers());
+    others.release((peerId) => Math.max(expired, Math.min(byWriters, this.#searchedByPeer(peerId))));
+  }
+
+  /** Guard 5. A repair does not say who took its edits, and neither does a copied database, so all linked writers count. */
+  #searchedByOthers({ awaited }: OtherWriters): ArrivalSequence {
+    const writers = this.#writers();
+    const areKnown = writers.every((link) => this.#state(link).conflicts !== undefined);
+    if (awaited.size === 0 && areKnown) return Number.POSITIVE_INFINITY;
+    return Math.min(this.#searchedBy(writers), ...Array.from(awaited.keys(), (id) => this.#searchedByPeer(id)));
+  }
+
+  #searchedByPeer(peerId: PeerId): ArrivalSequence {
+    const links = this.#parts.links.open().filter((link) => link.peerId === peerId);
+    return links.length === 0 ? 0 : this.#searchedBy(links);
+  }
+
+  #searchedBy(links: readonly Link[]): ArrivalSequence {
+    return Math.min(...links.map((link) => this.#state(link).conflicts ?? 0));
+  }
+
+  #writers(): Link[] {
+    return this.#parts.links.open().filter((link) => link.hello?.role === "writer");
+  }
+
+  #state(link: Link): LinkState {
+    const state = this.#links.get(link) ?? { equal: new EqualPositions() };
+    this.#links.set(link, state);
+    return state;
+  }
+}
+
+function isBetweenWriters(link: Link): boolean {
+  return link.own.role === "writer" && link.hello?.role === "writer";
+}
+
+function isSame(one: SearchProgress, other: SearchProgress): boolean {
+  return one.position === other.position && one.conflicts === other.conflicts && one.authors === other.authors;
+}
