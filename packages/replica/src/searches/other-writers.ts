@@ -2,11 +2,14 @@
  * The writers whose searches this one relies on. Only the writer that took an edit knows whether it was made offline, and a
  * writer that catches up gets merged states, in which it cannot find every conflict. They are stored, because one may stay away.
  */
-import type { PeerId } from "@yarrow/protocol";
+import type { PeerId, ProcessId } from "@yarrow/protocol";
 import type { ArrivalSequence } from "../store.ts";
 
+/** A writer without a link to this one is known only by the process in its broadcasts. */
+export type WriterId = PeerId | ProcessId;
+
 /** Each writer whose search is awaited, with our log position after the last content that depends on it. */
-export type AwaitedWriters = ReadonlyMap<PeerId, ArrivalSequence>;
+export type AwaitedWriters = ReadonlyMap<WriterId, ArrivalSequence>;
 
 export interface OtherWritersStore {
   /** Undefined if this peer has never been a writer with a link to another writer. */
@@ -15,23 +18,23 @@ export interface OtherWritersStore {
   write(awaited: AwaitedWriters): void;
 }
 
-/** Further writers share one entry with those that have no link to this peer. It ends only with its history. */
+/** Further writers share one entry, which ends only with its history. */
 const AWAITED_MAX = 256;
-const UNKNOWN_WRITERS = "0".repeat(32) as PeerId;
+const FURTHER_WRITERS = "0".repeat(32) as PeerId;
 /** The store may await more than is needed. These two keep most commits from changing it. */
 const STORED_AHEAD_ROWS = 1_000;
 const STORE_RELEASES_MS = 10_000;
 
 export class OtherWriters {
   readonly #store: OtherWritersStore;
-  readonly #awaited = new Map<PeerId, ArrivalSequence>();
+  readonly #awaited = new Map<WriterId, ArrivalSequence>();
   #stored: AwaitedWriters | undefined;
   #releasesStoredAt = Number.NEGATIVE_INFINITY;
 
   constructor(store: OtherWritersStore, lastSequence: ArrivalSequence) {
     this.#store = store;
     this.#stored = store.read();
-    for (const [peerId, through] of this.#stored ?? []) this.#awaited.set(peerId, Math.min(through, lastSequence));
+    for (const [id, through] of this.#stored ?? []) this.#awaited.set(id, Math.min(through, lastSequence));
   }
 
   /** Whether this writer has ever had a link to another one. */
@@ -48,16 +51,16 @@ export class OtherWriters {
   }
 
   /** Call it before the content is committed. */
-  add(peerId: PeerId | undefined, through: ArrivalSequence): void {
-    const fits = peerId !== undefined && (this.#awaited.has(peerId) || this.#awaited.size < AWAITED_MAX);
-    const key = fits ? peerId : UNKNOWN_WRITERS;
+  add(id: WriterId, through: ArrivalSequence): void {
+    const fits = this.#awaited.has(id) || this.#awaited.size < AWAITED_MAX;
+    const key = fits ? id : FURTHER_WRITERS;
     this.#awaited.set(key, through);
     if (through > (this.#stored?.get(key) ?? 0)) this.#save();
   }
 
   /** `doneThrough` gives the position up to which a writer no longer has to be awaited. */
-  release(doneThrough: (peerId: PeerId) => ArrivalSequence): void {
-    for (const [peerId, through] of this.#awaited) if (through <= doneThrough(peerId)) this.#awaited.delete(peerId);
+  release(doneThrough: (id: WriterId) => ArrivalSequence): void {
+    for (const [id, through] of this.#awaited) if (through <= doneThrough(id)) this.#awaited.delete(id);
   }
 
   wake(now: number): void {
@@ -67,9 +70,9 @@ export class OtherWriters {
   }
 
   #save(): void {
-    const ahead = ([peerId, through]: [PeerId, ArrivalSequence]): [PeerId, ArrivalSequence] => {
-      const stored = this.#stored?.get(peerId) ?? 0;
-      return [peerId, through <= stored ? stored : through + STORED_AHEAD_ROWS];
+    const ahead = ([id, through]: [WriterId, ArrivalSequence]): [WriterId, ArrivalSequence] => {
+      const stored = this.#stored?.get(id) ?? 0;
+      return [id, through <= stored ? stored : through + STORED_AHEAD_ROWS];
     };
     this.#stored = new Map(Array.from(this.#awaited, ahead));
     this.#store.write(this.#stored);

@@ -9,7 +9,7 @@
  * 5. A writer vouches for content from other writers only once they have searched it too.
  * 6. Each writer records only its own users, so one that has met another writer vouches for no authors.
  */
-import type { PeerId, ProcessId, SearchMarks, SearchProgress } from "@yarrow/protocol";
+import type { ProcessId, SearchMarks, SearchProgress } from "@yarrow/protocol";
 import { equalBytes } from "@yarrow/protocol";
 import type { Link } from "../links/link.ts";
 import type { Links } from "../links/links.ts";
@@ -18,7 +18,7 @@ import type { SetTree } from "../set-tree/set-tree.ts";
 import type { ArrivalSequence, Store } from "../store.ts";
 import { EqualPositions } from "./equal-positions.ts";
 import { OtherWriters } from "./other-writers.ts";
-import type { OtherWritersStore } from "./other-writers.ts";
+import type { OtherWritersStore, WriterId } from "./other-writers.ts";
 
 /** The part of the peer that searches. It is called during a step. */
 export interface Searches {
@@ -80,11 +80,11 @@ export class SearchReports {
   }
 
   /** Call when content from this link has been staged. `origin` is the process that has broadcast it. */
-  received(link: Link, origin: ProcessId | undefined = link.processId): void {
+  received(link: Link, origin: ProcessId = link.processId!): void {
     if (this.#own === undefined || !isBetweenWriters(link)) return;
     const { links, highWater } = this.#parts;
     const source = origin === link.processId ? link : links.open().find(({ processId }) => processId === origin);
-    this.#own.others.add(source?.peerId, highWater.own + 1);
+    this.#own.others.add(source?.peerId ?? origin, highWater.own + 1);
   }
 
   /** A follower is told what this peer vouches for, and a writer what it has done itself. */
@@ -160,7 +160,7 @@ export class SearchReports {
     // No promotion can search rows that have expired.
     const expired = this.#parts.store.prunedThrough();
     const byWriters = this.#searchedBy(this.#writers());
-    others.release((peerId) => Math.max(expired, Math.min(byWriters, this.#searchedByPeer(peerId))));
+    others.release((id) => Math.max(expired, Math.min(byWriters, this.#searchedByPeer(id))));
   }
 
   /** Guard 5. A repair does not say who took its edits, and neither does a copied database, so all linked writers count. */
@@ -171,8 +171,8 @@ export class SearchReports {
     return Math.min(this.#searchedBy(writers), ...Array.from(awaited.keys(), (id) => this.#searchedByPeer(id)));
   }
 
-  #searchedByPeer(peerId: PeerId): ArrivalSequence {
-    const links = this.#parts.links.open().filter((link) => link.peerId === peerId);
+  #searchedByPeer(id: WriterId): ArrivalSequence {
+    const links = this.#parts.links.open().filter(({ peerId, processId }) => id === peerId || id === processId);
     return links.length === 0 ? 0 : this.#searchedBy(links);
   }
 

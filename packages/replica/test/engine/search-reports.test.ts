@@ -231,13 +231,13 @@ describe("with several writers", () => {
     const { scene, first, second, standby } = twoWriters("both");
     scene.pause(second, first, true);
     second.searches.stick();
-    const editor = new Editor(scene, second, "late").type("tea");
+    const editor = new Editor(scene, second, "early").type("tea");
     scene.run(500);
     // A client carries the edit to the other writer.
-    Y.applyUpdate(new Editor(scene, first, "late").doc, editor.everything());
+    Y.applyUpdate(new Editor(scene, first, "early").doc, editor.everything());
     scene.run(SETTLE_MS);
     expect(first.replica.root()).toBe(standby.replica.root());
-    expect(unsearchedOf(standby)).toEqual(["late"]);
+    expect(unsearchedOf(standby)).toEqual(["early"]);
   });
 
   it("[CNF36] a writer vouches for another's live edits once that has searched, and never for authors", () => {
@@ -300,13 +300,15 @@ describe("with several writers", () => {
     expect(unsearchedOf(standby)).toEqual(["late"]);
   });
 
-  it("[CNF36] it never vouches for the live edits of a writer without a link to it", () => {
-    const { scene, second, standby } = twoWriters("first");
+  it("[CNF36] it waits for a link to the writer whose live edits another one has relayed", () => {
+    const { scene, first, second, standby } = twoWriters("first");
     const third = scene.writer([second]);
     scene.run(2_000);
-    third.searches.stick();
     scene.write(third, "late", SETTLE_MS);
     expect(unsearchedOf(standby)).toEqual(["late"]);
+    scene.step(third, { type: "set-peers", peers: [first.url, second.url] });
+    scene.run(SETTLE_MS);
+    expect(unsearchedOf(standby)).toEqual([]);
   });
 
   it("[CNF36] the awaited writers are not stored with every commit", () => {

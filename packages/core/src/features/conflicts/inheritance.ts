@@ -60,6 +60,8 @@ export class Inheritance implements Handler {
   #followed: Followed;
   #ownThrough: ArrivalSequence;
   #marks: SearchMarks;
+  /** The last offer that had to wait, and the end of the log then. A demoted writer does not repeat its offer. */
+  #declined: { readonly offered: SearchMarks; readonly position: ArrivalSequence } | undefined;
   readonly #marksWrite: Deadline;
 
   constructor(parts: InheritanceParts, search: Search) {
@@ -127,7 +129,10 @@ export class Inheritance implements Handler {
     const conflicts = Math.max(this.#marks.conflicts, offered.conflicts);
     const authors = Math.max(this.#marks.authors, offered.authors);
     if (conflicts === this.#marks.conflicts && authors === this.#marks.authors) return;
-    if (!queue.isSafeThrough("lineage", Math.max(conflicts, authors))) return;
+    if (!queue.isSafeThrough("lineage", Math.max(conflicts, authors))) {
+      this.#declined = { offered, position: store.lastSequence() };
+      return;
+    }
     this.#marks = { conflicts, authors };
     store.searchMarks.move(this.#marks);
     this.#marksWrite.within(MARKS_WRITE_MS);
@@ -211,6 +216,8 @@ export class Inheritance implements Handler {
   #inherit(after: ArrivalSequence): void {
     const { store, options } = this.#parts;
     const through = store.lastSequence();
+    // A later row may be the rescue, which does not make the offer right.
+    if (this.#declined?.position === through) this.advance(this.#declined.offered);
     const { conflicts, authors } = this.#marks;
     this.#ownThrough = 0;
     if (through <= Math.max(after, Math.min(conflicts, authors))) return this.#note({ followsAfter: undefined });

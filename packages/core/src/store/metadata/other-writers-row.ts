@@ -1,10 +1,9 @@
 /** The other writers whose searches for conflicts this one relies on. It is kept in `meta`, so it rolls back with the log. */
-import type { PeerId } from "@yarrow/protocol";
-import type { AwaitedWriters, OtherWritersStore } from "@yarrow/replica";
+import type { AwaitedWriters, OtherWritersStore, WriterId } from "@yarrow/replica";
 import type { Connection } from "../connections/connection.ts";
 
 const KEY = "other_writers";
-const ENTRY = /([0-9a-f]{32}):(\d{1,15})/g;
+const ENTRY = /([0-9a-f]{16,32}):(\d{1,15})/g;
 
 export class OtherWritersRow implements OtherWritersStore {
   readonly #connection: Connection;
@@ -16,11 +15,11 @@ export class OtherWritersRow implements OtherWritersStore {
   read(): AwaitedWriters | undefined {
     const stored = this.#connection.query<[string]>("SELECT value FROM meta WHERE key = ?").get(KEY)?.[0];
     if (stored === undefined) return undefined;
-    return new Map(Array.from(stored.matchAll(ENTRY), ([, peerId, through]) => [peerId as PeerId, Number(through)]));
+    return new Map(Array.from(stored.matchAll(ENTRY), ([, id, through]) => [id as WriterId, Number(through)]));
   }
 
   write(awaited: AwaitedWriters): void {
-    const value = Array.from(awaited, ([peerId, through]) => `${peerId}:${through}`).join(",");
+    const value = Array.from(awaited, ([id, through]) => `${id}:${through}`).join(",");
     const write = this.#connection.command(
       "INSERT INTO meta (key, value) VALUES (?, ?) ON CONFLICT DO UPDATE SET value = excluded.value",
     );

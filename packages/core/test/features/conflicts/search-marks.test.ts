@@ -1,7 +1,9 @@
 /** What a promotion leaves out because a writer has searched it, and what it must not leave out. */
 import { join } from "node:path";
+import { SearchReports } from "@yarrow/replica/src/searches/search-reports.ts";
 import Database from "better-sqlite3";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import { NameQueue } from "../../../src/engine/name-queue.ts";
 import { WorkerPool } from "../../../src/engine/worker-pool.ts";
 import { AuthorRecorder } from "../../../src/features/authors/author-recorder.ts";
 import { restoreBackup } from "../../../src/index.ts";
@@ -98,6 +100,26 @@ describe("a promotion", () => {
     }
     expect(run.mock.calls.filter(([{ task }]) => task === "searchInherited")).toEqual([]);
     expect(recordInherited).not.toHaveBeenCalled();
+  });
+
+  it.each([
+    ["nothing", false, []],
+    ["everything, if rows have arrived since,", true, ["job"]],
+  ])("[ROL25] searches %s after a report that had to wait for the work on a rename", async (_what, hasRows, names) => {
+    const { writer, standby } = await pair();
+    const isSafeThrough = vi.spyOn(NameQueue.prototype, "isSafeThrough").mockReturnValue(false);
+    await agreeAndMoveOn(writer);
+    await (hasRows ? settle(writer, standby).then(() => reported(writer, standby)) : demote(writer));
+    if (hasRows) {
+      const take = vi.spyOn(SearchReports.prototype, "take").mockReturnValue();
+      await patch(writer, "rescue", {});
+      await until(() => rootsEqual([writer, standby]));
+      await writer.close();
+      take.mockRestore();
+    }
+    isSafeThrough.mockRestore();
+    await standby.setRole("writer");
+    expect(await namesOf(standby)).toEqual(names);
   });
 
   it("[CNF35] does not read the rows that it has followed for its own users' edits", async () => {
