@@ -2,7 +2,10 @@
 
 /** Reports a document's current state. Intermediate states may be skipped, and events may arrive out of order. */
 export interface DocumentEvent {
-  /** Identifies the document and its state. It is the same on every peer, so you can use it to drop duplicates. */
+  /**
+   * Identifies the document and its state, on every peer and in every retry. After a crash, a partition, a repair or a
+   * rollback, a repeated event can have a new id, so it cannot drop every duplicate.
+   */
   readonly id: string;
   readonly type: "document.updated" | "document.deleted" | "document.erased";
   readonly name: string;
