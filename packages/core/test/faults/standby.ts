@@ -129,6 +129,7 @@ export class StandbyRun {
     await second.peer.setRole("writer");
     this.#upstream.set(standby, random.chance(0.6) ? writers : [random.pick(writers)]);
     await this.#restart(standby);
+    await this.#clash();
     await this.#settle();
     await this.#awaitReports();
     for (const site of writers) this.#mayGetStuck(site);
@@ -221,12 +222,11 @@ export class StandbyRun {
     if (isNew) this.#names.push(name);
     if (isNew) await this.#set(home, name, field, undefined);
     const state = (await home.peer.show(name))?.update;
-    for (let users = random.between(2, 3); users > 0; users--) {
-      const site = chooseSite();
-      // A site refuses an edit whose base it lacks.
-      if (site !== home && state !== undefined) await site.peer.importUpdate(name, state);
+    // A site that lacks the base would need the user's whole state, in which no peer can find earlier conflicts.
+    const fingerprintAt = ({ peer }) => peer.documents().find((one) => one.name === name)?.fingerprint;
+    const sites = Array.from({ length: random.between(2, 3) }, chooseSite);
+    for (const site of sites.map((one) => (fingerprintAt(one) === fingerprintAt(home) ? one : home)))
       await this.#set(site, name, field, state);
-    }
   }
 
   /** A user sets a field in their copy of `state`, and sends only that edit. */

@@ -7,10 +7,12 @@ import { NameQueue } from "../../../src/engine/name-queue.ts";
 import { WorkerPool } from "../../../src/engine/worker-pool.ts";
 import { AuthorRecorder } from "../../../src/features/authors/author-recorder.ts";
 import { restoreBackup } from "../../../src/index.ts";
+import { repairFolder } from "../../../src/repair/repair-folder.ts";
 import { lookUp } from "../../../src/settling/replicas.ts";
 import { SqliteStore } from "../../../src/store/sqlite-store.ts";
 import { AWAIT_DEMOTION_SEARCH, schedulerOf } from "../../delays.ts";
 import { rootsEqual, settle, startPeer, temporaryFolder, until } from "../../peers.ts";
+import { overwrite, pagesOf } from "../../repair/sites.ts";
 import { ReportWatch } from "../../search-reports.ts";
 import { cut, offlineUser, patch } from "./outage.ts";
 
@@ -135,6 +137,21 @@ describe("a promotion", () => {
     await standby.setRole("writer");
     await settle(standby);
     expect(readChanges).not.toHaveBeenCalled();
+  });
+
+  it("[WHO34] records the authors that it had left when it last was a writer", async () => {
+    const options = { authors: true, data: temporaryFolder() };
+    const writer = await start(options);
+    const flush = vi.spyOn(AuthorRecorder.prototype, "flush").mockResolvedValue();
+    await writer.write("a", "Tea.", { format: "text", principal: "ann" });
+    await writer.close();
+    flush.mockRestore();
+    const follower = await start({ ...options, role: "follower" });
+    const readChanges = vi.spyOn(storeOf(follower), "readChanges");
+    await until(() => readChanges.mock.calls.length > 0);
+    await follower.setRole("writer");
+    await settle(follower);
+    expect((await follower.authors("a")).runs.map(({ by }) => by)).toEqual(["ann"]);
   });
 
   it("[CNF35] searches from the first commit that the writer has not searched, and no earlier one", async () => {
@@ -275,6 +292,17 @@ describe("the marks", () => {
     await standby.backup(file);
     await restoreBackup(file, data);
     expect(await (await start({ data, role: "writer" })).conflicts()).toEqual([]);
+  });
+
+  it("[CNF35] are dropped by a repair, which may have lost the findings", async () => {
+    const { writer, standby, folders } = await pair();
+    await patch(writer, "a", {});
+    await searched(writer, standby);
+    await standby.close();
+    expect(storedMeta(folders.standby, "searched_through")).toBe("1");
+    overwrite(folders.standby, pagesOf(folders.standby, "document_name"));
+    repairFolder({ kind: "repair", folder: folders.standby, keep: false });
+    expect(storedMeta(folders.standby, "searched_through")).toBeUndefined();
   });
 
   it("[CNF35] outlast a restart, and an earlier release's time as a follower", async () => {
