@@ -11,5 +11,6 @@ it.each(SEEDS)(
     const run = new StandbyRun(seed);
     await run.run(5);
     expect(run.listed.size).toBeGreaterThan(0);
+    expect(run.marked).toBeGreaterThan(0);
   },
 );

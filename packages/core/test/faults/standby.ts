@@ -21,8 +21,8 @@ const LAYOUTS = ["mesh", "mesh", "chain", "chain", "twoWriters", "twoWriters"];
 export class StandbyRun {
   /** The values that a check has found as conflicts. */
   readonly listed = new Set<string>();
-  /** How often each kind of round and check has run. */
-  readonly counts = { chain: 0, twoWriters: 0, earlier: 0, stuck: 0, marked: 0, cleanSwitchovers: 0 };
+  /** The promotions whose search a mark has shortened. */
+  marked = 0;
   readonly #random: Random;
   readonly #reports = new ReportWatch();
   /** The sites that a follower dials in this round. By default it dials all others. */
@@ -78,7 +78,6 @@ export class StandbyRun {
   }
 
   async #rollBack(site) {
-    this.counts.earlier++;
     this.#steps.push(`${site.label} runs an earlier release`);
     this.#reports.earlier.add(site.peer.peerId);
     await this.#restart(site);
@@ -86,7 +85,6 @@ export class StandbyRun {
 
   async #formChain() {
     const [middle, last] = this.#random.shuffled(this.#followers);
-    this.counts.chain++;
     this.#steps.push(`${last.label} follows ${middle.label}`);
     this.#upstream.set(middle, [this.#writer]).set(last, [middle]);
     await this.#restart(middle);
@@ -94,7 +92,6 @@ export class StandbyRun {
 
   #mayGetStuck(site) {
     if (!this.#random.chance(0.7)) return;
-    this.counts.stuck++;
     this.#steps.push(`the search of ${site.label} is stuck`);
     schedulerOf(site.peer).hold("conflicts");
   }
@@ -124,7 +121,6 @@ export class StandbyRun {
     const random = this.#random;
     const [second, standby] = random.shuffled(this.#followers);
     const writers = [this.#writer, second];
-    this.counts.twoWriters++;
     this.#steps.push(`${second.label} writes too`);
     await second.peer.setRole("writer");
     this.#upstream.set(standby, random.chance(0.6) ? writers : [random.pick(writers)]);
@@ -260,7 +256,6 @@ export class StandbyRun {
     await this.#lose(old);
     await this.#promote(next);
     if (!isCurrent) return;
-    this.counts.cleanSwitchovers++;
     assert.deepEqual(await idsOfConflicts(next.peer), before, "a confirmed switchover has changed the conflicts");
   }
 
@@ -281,7 +276,7 @@ export class StandbyRun {
     const { conflicts: mark } = store.searchMarks.read();
     const unsearched = new Set(store.listArrivals(mark, Number.MAX_SAFE_INTEGER).map(({ name }) => name));
     this.#steps.push(`${site.label} has its mark at ${mark}, before ${JSON.stringify([...unsearched])}`);
-    if (mark > 0) this.counts.marked++;
+    if (mark > 0) this.marked++;
     if (this.#random.chance(0.3)) await this.#restart(site);
     if (this.#random.chance(0.5)) schedulerOf(site.peer).hold("conflicts");
     this.#writer = site;

@@ -83,7 +83,7 @@ export class Inheritance implements Handler {
     return this.#followed.followsAfter;
   }
 
-  /** On a follower, the position up to which it has searched its rows as a writer, or has those searches due. */
+  /** The position up to which a follower has searched its rows as a writer, or has those searches due. Infinite on a writer. */
   get ownThrough(): ArrivalSequence {
     return this.#followed.followsAfter === undefined ? Number.POSITIVE_INFINITY : this.#ownThrough;
   }

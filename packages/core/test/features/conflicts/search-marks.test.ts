@@ -1,5 +1,6 @@
 /** What a promotion leaves out because a writer has searched it, and what it must not leave out. */
 import { join } from "node:path";
+import { RESERVED_PREFIX } from "@yarrow/replica";
 import { SearchReports } from "@yarrow/replica/src/searches/search-reports.ts";
 import Database from "better-sqlite3";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
@@ -176,7 +177,9 @@ describe("a promotion", () => {
     const { listArrivals } = SqliteStore.prototype;
     vi.spyOn(SqliteStore.prototype, "listArrivals").mockImplementation(function (after, limit) {
       const isReplay = this.folder === folders.writer && limit === 1_000;
-      return isReplay ? [{ name: "other", incarnation: 1, sequence: after }] : listArrivals.call(this, after, limit);
+      return isReplay
+        ? [{ name: `${RESERVED_PREFIX}other`, incarnation: 1, sequence: after }]
+        : listArrivals.call(this, after, limit);
     });
     const restarted = await start({ data: folders.writer, peers: [standby.url] });
     await reported(restarted, standby);
