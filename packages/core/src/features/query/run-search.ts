@@ -3,9 +3,10 @@ import type Database from "better-sqlite3";
 import type { SearchResults } from "../../api/search.ts";
 import { NO_END } from "./projection-schema.ts";
 import { SEARCH_RESULTS_MAX } from "./query-limits.ts";
+import { countInAttributes } from "./search-attributes.ts";
 import { endOfName } from "./search-fields.ts";
 import { scoreCandidates } from "./search-score.ts";
-import type { Candidate } from "./search-score.ts";
+import type { Candidate, Statistics } from "./search-score.ts";
 import { IN_PREFIX, countOccurrences, openSource, selectPrefix } from "./search-source.ts";
 import type { SearchSource } from "./search-source.ts";
 import { snippetOf } from "./snippet.ts";
@@ -41,8 +42,12 @@ export function runSearch(database: Database.Database, search: Search): SearchRe
   const sources = [openSource(database, "search_index", terms)];
   if (loose) sources.push(openSource(database, "search_keys", terms));
   const candidates = findCandidates(database, sources, phrases.map(matchOf).join(loose ? " OR " : " "));
-  if (candidates.length > 0)
-    scoreCandidates(candidates, terms, { documents, countsOf: (term) => countOccurrences(database, sources, term) });
+  if (candidates.length > 0) {
+    // A Chinese or Japanese word can have several phrases, which only a loose search matches separately.
+    const isOneWord = phrases.length === 1 || (!loose && !/\s/.test(text.trim()));
+    const countsOf = termCounter(database, sources, candidates, terms);
+    scoreCandidates(candidates, { terms, isOneWord }, { documents, countsOf });
+  }
   const read = database.prepare<[number], FoundDocument>(
     `SELECT name, text, attributes, integers
      FROM documents JOIN search_fields USING (id) LEFT JOIN shown_attributes USING (id) WHERE id = ?`,
@@ -64,6 +69,17 @@ export function runSearch(database: Database.Database, search: Search): SearchRe
     .pluck()
     .all(range);
   return { results, total: candidates.length, ...(unreadable.length > 0 && { unreadable }) };
+}
+
+function termCounter(
+  database: Database.Database,
+  sources: readonly SearchSource[],
+  candidates: readonly Candidate[],
+  terms: readonly SearchTerm[],
+): Statistics["countsOf"] {
+  const ids = candidates.map(({ id }) => id);
+  const inAttributes = countInAttributes(database, ids, [...terms, ...terms.flatMap(({ typed }) => typed ?? [])]);
+  return (term) => ({ everywhere: countOccurrences(database, sources, term), inAttributes: inAttributes.get(term)! });
 }
 
 /** Terms contain no ASCII punctuation, and the quotes keep them from being read as operators. */

@@ -1,5 +1,6 @@
 /**
  * Scores the documents that a search has found: BM25 for the text, plus a bonus for the better of two titles.
+ * Attributes, such as the address of a link, count only for a word that the text lacks.
  *
  * FTS5's `rank` is not used. That score depends on how many documents of the whole index contain each word, so a tenant
  * could work out from it which words other tenants use. Everything here is counted within the prefix.
@@ -14,11 +15,24 @@ export interface Candidate extends Pick<SearchFields, "nameTerms" | "titleTerms"
   score: number;
 }
 
+export interface ScoredSearch {
+  readonly terms: readonly SearchTerm[];
+  /** One word can have several terms, as `e-mail` has. */
+  readonly isOneWord: boolean;
+}
+
 export interface Statistics {
   /** The number of documents within the prefix. */
   readonly documents: number;
-  /** How often each of them has a term, by id. Documents without it are absent. */
-  readonly countsOf: (term: SearchTerm) => ReadonlyMap<number, number>;
+  readonly countsOf: (term: SearchTerm) => TermCounts;
+}
+
+/** How often documents have a term, by id. Documents without it are absent. */
+interface TermCounts {
+  /** For all documents within the prefix, including their attributes. */
+  readonly everywhere: ReadonlyMap<number, number>;
+  /** For the candidates only. */
+  readonly inAttributes: ReadonlyMap<number, number>;
 }
 
 interface RatedTerm extends SearchTerm {
@@ -34,31 +48,36 @@ const TITLE_WEIGHT = 6;
 const NAME_SHARE = 0.8;
 /** What a word counts if it has another ending than the one that was typed. */
 const OTHER_FORM_SHARE = 0.7;
+/** What a word counts if only attributes have it, however often. A page can have dozens of links to one site. */
+const ATTRIBUTE_SHARE = 0.5;
 /**
  * How much the missing words of a loose search cost. Lower: one word in a short title beats all words in a text. Higher,
  * or sorting by their number: a long page with a common word beats the page whose title has all the others.
  */
 const COVERAGE_POWER = 3;
 
-/** Sets the score of each candidate. */
+/** Sets the score of each candidate. For a single word, those that have it only in attributes come last. */
 export function scoreCandidates(
   candidates: readonly Candidate[],
-  terms: readonly SearchTerm[],
+  { terms, isOneWord }: ScoredSearch,
   { documents, countsOf }: Statistics,
 ): void {
   const averageBytes = candidates.reduce((sum, { bytes }) => sum + bytes, 0) / candidates.length || 1;
   const matchedTerms = new Uint16Array(candidates.length);
   const rated: RatedTerm[] = [];
+  const onlyInAttributes = new Set<Candidate>();
   for (const term of new Map(terms.map((each) => [(each.typed ?? each).term, each])).values()) {
     const counts = countsOf(term);
     const typedCounts = term.typed === undefined ? counts : countsOf(term.typed);
-    const rarity = Math.log(1 + (documents - counts.size + 0.5) / (counts.size + 0.5));
+    const { size } = counts.everywhere;
+    const rarity = Math.log(1 + (documents - size + 0.5) / (size + 0.5));
     rated.push({ ...term, rarity });
     candidates.forEach((candidate, index) => {
-      const all = counts.get(candidate.id);
-      if (all === undefined) return;
-      const typed = typedCounts.get(candidate.id) ?? 0;
-      const count = typed + OTHER_FORM_SHARE * (all - typed);
+      if (!counts.everywhere.has(candidate.id)) return;
+      const all = countInText(counts, candidate);
+      const typed = countInText(typedCounts, candidate);
+      const count = all === 0 ? ATTRIBUTE_SHARE : typed + OTHER_FORM_SHARE * (all - typed);
+      if (all === 0 && !isInName(term, candidate)) onlyInAttributes.add(candidate);
       candidate.score += (rarity * count * (K1 + 1)) / (count + K1 * (1 - B + (B * candidate.bytes) / averageBytes));
       matchedTerms[index]!++;
     });
@@ -72,6 +91,28 @@ export function scoreCandidates(
     const coverage = matchedTerms[index]! / rated.length;
     candidate.score = (candidate.score + TITLE_WEIGHT * titleScore) * coverage ** COVERAGE_POWER;
   });
+  // Among several words, a caption that has them all can be the best match.
+  if (isOneWord) rankLast(onlyInAttributes, candidates);
+}
+
+function countInText({ everywhere, inAttributes }: TermCounts, { id }: Candidate): number {
+  return (everywhere.get(id) ?? 0) - (inAttributes.get(id) ?? 0);
+}
+
+function isInName(term: SearchTerm, { nameTerms }: Candidate): boolean {
+  return nameTerms.split(" ").some((word) => matches(word, term));
+}
+
+/** Scales these scores to below all others. No fixed weight could do that, because a long text scores close to zero. */
+function rankLast(last: ReadonlySet<Candidate>, candidates: readonly Candidate[]): void {
+  let highestOfLast = 0;
+  let lowestOfOthers = Infinity;
+  for (const candidate of candidates) {
+    if (last.has(candidate)) highestOfLast = Math.max(highestOfLast, candidate.score);
+    else lowestOfOthers = Math.min(lowestOfOthers, candidate.score);
+  }
+  if (highestOfLast < lowestOfOthers) return;
+  for (const candidate of last) candidate.score *= (ATTRIBUTE_SHARE * lowestOfOthers) / highestOfLast;
 }
 
 /** The rarity of the search's words that the title has, times the share of the title that they make up. */

@@ -100,6 +100,42 @@ it("[TEN22] finds and shows attributes, which SQL's text does not have", async (
   expect([await found(peer, "142"), await found(peer, "7")]).toEqual([[], ["a/page 7"]]);
 });
 
+describe("[TEN24] a word that only attributes have", () => {
+  const links = (word) => `[task](https://example.com/${word} "${word}") `.repeat(20);
+  const namesOf = async (peer, text, options) =>
+    (await peer.search(text, { ...PATIENT, ...options })).results.map(({ name }) => name);
+
+  it.each([
+    ["Jira", "jira", {}],
+    ["Jira", "jir", { typeahead: true }],
+    ["invoices", "invoice", { loose: true }],
+    ["Zürich", "zurich", {}],
+    ["OPS-142", "ops-142", {}],
+    ["予算案", "予算案", {}],
+  ])("ranks below the longest text that has %s, in a search for %s", async (word, text, options) => {
+    const peer = await startPeer();
+    const pages = { long: `${"More text. ".repeat(2_000)} ${word}`, title: `# OPS 予算\n\n${links(word)}` };
+    for (let week = 0; week < 10; week++) pages[`week/${week}`] = links(word);
+    await writeAll(peer, pages);
+    const { results, total } = await peer.search(text, { ...PATIENT, ...options });
+    expect({ first: results[0].name, total }).toEqual({ first: "long", total: 12 });
+    expect(results.at(-1).score).toBeGreaterThan(0);
+  });
+
+  it("adds nothing to a text that has it, counts for less among several words, and leaves a name its rank", async () => {
+    const peer = await startPeer();
+    const steps = "Ask for an account. ".repeat(20);
+    await writeAll(peer, {
+      "1": `${steps} ${links("jira")}`,
+      "2": `${steps} Jira ${links("jira")}`,
+      "3": `${steps} Jira, Jira ${links("other")}`,
+      Jira: `${steps} ${links("jira")}`,
+    });
+    for (const text of ["jira", "jira account"])
+      expect(await namesOf(peer, text), text).toEqual(["Jira", "3", "2", "1"]);
+  });
+});
+
 describe("[TEN23] loose", () => {
   const contents = {
     "a/Travel expenses": "Keep every receipt.",
