@@ -4,9 +4,9 @@ import { join } from "node:path";
 import Database from "better-sqlite3";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { congruential } from "@yarrow/testing/random";
-import { seeds } from "@yarrow/testing/rounds";
+import { LONG, seeds } from "@yarrow/testing/rounds";
 import { performance } from "../../../src/base/time/performance.ts";
-import { FULL_TEXT_TABLES } from "../../../src/features/query/index-merge.ts";
+import { FULL_TEXT_TABLES, compactIndexes, purgeIndexes } from "../../../src/features/query/index-merge.ts";
 import { shrinkProjection, wipeProjection } from "../../../src/features/query/projection-cleanup.ts";
 import { hasProjection } from "../../../src/features/query/projection-table.ts";
 import { openProjection } from "../../../src/features/query/query-connection.ts";
@@ -119,6 +119,30 @@ it.each(seeds(10))("[ERA1, ERA5] writes, merges, erasures and crashes leave no e
     folder,
     [...keysOf.values()].map((keys) => keys.at(-1)),
   );
+});
+
+it.each([
+  ["erasures", purgeIndexes],
+  ["compactions", compactIndexes],
+])("[ERA1] more than 2,000 %s in a row leave the indexes sound, and no erased word", LONG, (_title, clean) => {
+  const folder = temporaryFolder();
+  const table = openTable(folder);
+  const erased = Array.from({ length: 2_050 }, (_, index) => index + 1);
+  // An index that fits one page does not climb the levels.
+  const kept = Array.from({ length: 200 }, (_, index) => erased.length + index + 1);
+  table.transaction(() => {
+    for (const id of [...erased, ...kept]) put(table, id, secretOf(id), { body: `{"data":{"number":${id}}}` });
+  });
+  inFile(folder, (database) => {
+    database.pragma("synchronous = OFF");
+    for (const id of erased) {
+      table.transaction(() => table.remove(id));
+      Array.from(clean(database));
+    }
+  });
+  wipe(folder, table);
+  expect(secretsIn(folder, [...erased, kept[0]])).toEqual([kept[0]]);
+  expectIndexed(folder, kept);
 });
 
 it("[QRY37, ERA1] queries between the steps of the scrubbing read a sound file, and bring no word back", () => {
