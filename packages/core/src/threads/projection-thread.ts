@@ -12,7 +12,6 @@ import { SpaceCaches } from "../base/caches/space-caches.ts";
 import { ServedNames } from "../scopes/served-names.ts";
 import { serveTenants } from "../base/threads/shared-thread.ts";
 import type { Tenant } from "../base/threads/shared-thread.ts";
-import { IndexBudget } from "../features/query/index-budget.ts";
 import type { Touch } from "../features/query/index-demand.ts";
 import { OpenDocuments } from "../features/query/open-documents.ts";
 import { PassPlanner } from "../features/query/pass-planner.ts";
@@ -40,8 +39,7 @@ class PassRunner {
   readonly #caches = new SpaceCaches();
   readonly #documents = new OpenDocuments(this.#caches);
   readonly #textIndexes: TextIndex[];
-  readonly #budget: IndexBudget;
-  readonly #planner: PassPlanner;
+  readonly #planner = new PassPlanner();
   /** The touched documents that the next pass projects, and the number of the last touch. */
   readonly #touched = new Set<string>();
   #lastTouch = 0;
@@ -66,8 +64,6 @@ class PassRunner {
     this.#tenant = tenant;
     this.#source = new ReplicaSource(tenant.setup.folder);
     this.#textIndexes = [...tenant.setup.textIndexes];
-    this.#budget = new IndexBudget(tenant.setup.budget);
-    this.#planner = new PassPlanner(this.#budget);
     this.#build = tenant.setup.build;
     this.#names = new ServedNames(tenant.setup.scope);
   }
@@ -160,9 +156,7 @@ class PassRunner {
     const table = this.#table!;
     for (const name of this.#touched) projector.touch(name);
     this.#touched.clear();
-    const usedMs = processorMs();
-    const { position, purpose, more, ...progress } = projector.pass(this.#planner);
-    if (purpose === "small" || purpose === "large") this.#budget.spend(purpose, processorMs() - usedMs);
+    const { position, more, ...progress } = projector.pass(this.#planner);
     const isFilling = projector.fill(this.#textIndexes);
     const { sequence, sweptThrough } = position;
     this.#tenant.report({
@@ -255,13 +249,6 @@ class PassRunner {
 lowerThreadPriority(2);
 collectWhenIdle(globalThis.gc);
 serveTenants((tenant: ProjectionTenant) => new PassRunner(tenant).run());
-
-/** This thread's processor time. Where the runtime cannot tell it, waits for the disk count too. */
-function processorMs(): number {
-  if (typeof process.threadCpuUsage !== "function") return performance.now();
-  const { user, system } = process.threadCpuUsage();
-  return (user + system) / 1_000;
-}
 
 function isDamage(code: string): boolean {
   return /^SQLITE_(CORRUPT|NOTADB|IOERR_READ|CONSTRAINT)/.test(code);

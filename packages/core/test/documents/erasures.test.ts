@@ -9,7 +9,7 @@ import { mayHold } from "../../src/backup/may-hold.ts";
 import type { Peer } from "../../src/api/peer.ts";
 import { FreeSpaceScrubber } from "../../src/store/scrubbing/free-space-scrub.ts";
 import { openSqliteStore } from "../../src/store/open-store.ts";
-import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";
+import { rootsEqual, settle, startPeer, temporaryFolder, until } from "../peers.ts";
 
 const SECRET = "Xylophonquartett";
 
@@ -33,7 +33,8 @@ it("[ERA1] nothing of an erased document is left in the files of any linked peer
   await write(a, "kept", "this stays");
   for (let time = 0; time < 3; time++) await write(a, "private", `${SECRET} `.repeat(500));
   await until(() => rootsEqual([a, b]) && a.status().root !== "0".repeat(32));
-  await until(() => filesWith(here, SECRET).some((file) => file.includes("query.db")));
+  await settle(a);
+  expect(filesWith(here, SECRET)).toContainEqual(expect.stringContaining("query.db"));
   expect(filesWith(there, SECRET)).not.toEqual([]);
 
   expect(await a.erase("private")).toMatchObject({

@@ -38,16 +38,18 @@ export async function startYarrow(data: string, hasIndexes = true): Promise<Find
     words: ["--admin", `127.0.0.1:${adminPort}`, "--query", ...indexes],
   });
   const ask = askAt(adminPort, `Bearer ${(await readFile(join(data, "admin.token"), "utf8")).trim()}`);
-  const find = (body: object, prefix = PREFIX) =>
-    ask<{ records: unknown[]; next: string }>("POST", `/records/find?prefix=${prefix}`, { timeoutMs: 60_000, ...body });
+  const find = (body: object) =>
+    ask<{ records: unknown[]; next: string }>("POST", `/records/find?prefix=${PREFIX}`, { timeoutMs: 60_000, ...body });
+  const writeAndIndex = async (records: readonly object[]): Promise<void> => {
+    await ask("POST", "/records", { records });
+    // The peer defers indexing until a query needs it. This one needs all of it, and costs nothing else.
+    await ask("POST", "/query", { sql: "SELECT 1", timeoutMs: 60_000 });
+  };
   return {
     name: "Yarrow",
     pid: peer.pid,
-    write: async (records) => {
-      await ask("POST", "/records", { records });
-      await find({ where: { price: -1 } }, "none/");
-    },
-    delete: (items) => ask("POST", "/records", { records: items.map(({ name }) => ({ name, delete: true })) }),
+    write: writeAndIndex,
+    delete: (items) => writeAndIndex(items.map(({ name }) => ({ name, delete: true }))),
     page: async ({ where, isSorted, after }, limit) => {
       const { records, next } = await find({ where, limit, after, ...(isSorted && { sort: "price" }) });
       return { count: records.length, next };

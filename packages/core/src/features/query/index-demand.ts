@@ -3,6 +3,7 @@
  * that have changed without a log row. Both are repeated until a report confirms them, so a thread may die at any time.
  */
 import type { ArrivalSequence } from "@yarrow/replica";
+import { Cache } from "../../base/caches/cache.ts";
 import type { Demand, PrefixSequences } from "./pass-planner.ts";
 import { AWAITED_PREFIXES_MAX } from "./query-limits.ts";
 
@@ -23,11 +24,21 @@ interface Wait {
   readonly touch: number;
 }
 
+/** Whether it is known that no document under the prefix has changed after this sequence. */
+export type IsUnchanged = (prefix: string, after: ArrivalSequence) => boolean;
+
 export class IndexDemand {
+  readonly #isUnchanged: IsUnchanged;
   readonly #waits = new Set<Wait>();
   readonly #touched = new Map<string, number>();
+  /** How far recently awaited prefixes are projected. Deferred changes elsewhere hold the projection's position back. */
+  readonly #reached = new Cache<string, ArrivalSequence>({ sizeMax: AWAITED_PREFIXES_MAX });
   #lastTouch = 0;
   #hurriedThrough: ArrivalSequence = 0;
+
+  constructor(isUnchanged: IsUnchanged = () => false) {
+    this.#isUnchanged = isUnchanged;
+  }
 
   /** The touches that no report has confirmed yet. */
   get touched(): Touch[] {
@@ -64,16 +75,26 @@ export class IndexDemand {
   /** `projected` is the projection's position. */
   wait(prefix: string, through: ArrivalSequence, projected: ArrivalSequence): CatchUp {
     const wait: Wait = { prefix, through, touch: this.hasTouched ? this.#lastTouch : 0 };
-    if (projected < through || this.hasTouched) this.#waits.add(wait);
+    if (this.hasTouched || !this.#isCurrent(prefix, through, projected)) this.#waits.add(wait);
     return { isDone: () => !this.#waits.has(wait), cancel: () => void this.#waits.delete(wait) };
   }
 
   /** Ends the waits that a pass has satisfied. */
   confirm(projected: ArrivalSequence, reached: PrefixSequences, lastTouch: number): void {
     for (const [name, number] of this.#touched) if (number <= lastTouch) this.#touched.delete(name);
+    for (const [prefix, sequence] of reached) this.#reached.set(prefix, sequence);
     for (const wait of this.#waits) {
       const hasTouches = wait.touch <= lastTouch || !this.hasTouched;
       if (hasTouches && (reached.get(wait.prefix) ?? projected) >= wait.through) this.#waits.delete(wait);
     }
+  }
+
+  /** While one user types, the position always lags. Queries under other prefixes need no message to the thread for that. */
+  #isCurrent(prefix: string, through: ArrivalSequence, projected: ArrivalSequence): boolean {
+    const reached = Math.max(projected, this.#reached.get(prefix) ?? 0);
+    if (reached >= through) return true;
+    if (!this.#isUnchanged(prefix, reached)) return false;
+    this.#reached.set(prefix, through);
+    return true;
   }
 }

@@ -1,15 +1,14 @@
 /**
  * Decides which stale documents the next pass projects. A document is indexed whole however little has changed, so
- * deferring one that is being edited saves most of the work.
+ * deferring one that is being edited saves most of the work and of the writes to disk.
  *
  * 1. The prefixes that queries wait for take turns with all other work, so neither can starve the other.
- * 2. Work that something waits for, imports and overdue changes do not depend on the budget.
+ * 2. A change is projected only if something waits for it, if it belongs to an import, or if it is overdue.
  * 3. Each demand ends at a fixed sequence, so it is met however fast the documents keep changing.
  */
 import type { ArrivalSequence } from "@yarrow/replica";
-import type { DocumentSize, IndexBudget } from "./index-budget.ts";
-import { IMPORT_DOCUMENTS_MIN, PASS_DOCUMENTS_MAX } from "./query-limits.ts";
-import type { StaleDocument, StaleDocuments, StaleKind } from "./stale-documents.ts";
+import { IMPORT_DOCUMENTS_MIN, IMPORT_NEW_DOCUMENTS_MIN, PASS_DOCUMENTS_MAX } from "./query-limits.ts";
+import type { StaleDocument, StaleDocuments } from "./stale-documents.ts";
 
 /** A sequence for each prefix. */
 export type PrefixSequences = ReadonlyMap<string, ArrivalSequence>;
@@ -20,15 +19,12 @@ export interface Demand {
   readonly prefixes: PrefixSequences;
   /** Something waits for all changes up to this sequence. */
   readonly awaitedThrough: ArrivalSequence;
-  /** The changes up to this sequence are projected as far as the budget allows. */
-  readonly offeredThrough: ArrivalSequence;
-  /** Those up to this one cannot be deferred any longer. */
+  /** The changes up to this sequence cannot be deferred any longer. */
   readonly overdueThrough: ArrivalSequence;
 }
 
 export interface Plan {
-  /** A size stands for background work, which counts against the budget. */
-  readonly purpose: "prefixes" | "everything" | "import" | DocumentSize;
+  readonly purpose: "prefixes" | "everything" | "import" | "overdue";
   /** The pass takes as many as fit, in this order. */
   readonly documents: readonly StaleDocument[];
 }
@@ -38,27 +34,22 @@ export interface Outcome {
   readonly reached: PrefixSequences;
   /** Another pass should follow immediately. */
   readonly more: boolean;
-  /** The budget holds back some of the offered changes. */
+  /** Some changes are left until something needs them. */
   readonly isDeferring: boolean;
 }
 
 export class PassPlanner {
-  readonly #budget: IndexBudget;
   #prefixes = new Map<string, ArrivalSequence>();
   #awaitedThrough: ArrivalSequence = 0;
-  #offeredThrough: ArrivalSequence = 0;
   #overdueThrough: ArrivalSequence = 0;
+  /** An import covers all documents that changed up to the first of these, and the new ones up to the second. */
   #importThrough: ArrivalSequence = 0;
+  #newImportThrough: ArrivalSequence = 0;
   #turn: "prefixes" | "others" = "prefixes";
 
-  constructor(budget: IndexBudget) {
-    this.#budget = budget;
-  }
-
   /** Replaces the previous demand, so that the prefixes of cancelled queries are forgotten. */
-  demand({ prefixes, awaitedThrough, offeredThrough, overdueThrough }: Demand): void {
+  demand({ prefixes, awaitedThrough, overdueThrough }: Demand): void {
     this.#prefixes = new Map(prefixes);
-    this.#offeredThrough = offeredThrough;
     this.#overdueThrough = overdueThrough;
     this.hurry(awaitedThrough);
   }
@@ -68,17 +59,10 @@ export class PassPlanner {
     this.#awaitedThrough = Math.max(this.#awaitedThrough, through);
   }
 
-  /** Whether a pass is worth its snapshot. With hundreds of busy spaces, the snapshots alone would exceed the budget. */
-  needsPass(stale: StaleDocuments): boolean {
-    const isRequired = stale.currentThrough("") < Math.max(this.#awaitedThrough, this.#overdueThrough);
-    const mayBeImport = this.#offeredThrough - stale.readThrough >= PASS_DOCUMENTS_MAX;
-    return this.#budget.allows("small") || isRequired || mayBeImport || this.#hasWork(stale);
-  }
-
-  plan(stale: StaleDocuments, kindOf: (name: string) => StaleKind): Plan {
-    if (stale.size >= IMPORT_DOCUMENTS_MIN) this.#importThrough = stale.readThrough;
+  plan(stale: StaleDocuments, isNew: (name: string) => boolean): Plan {
+    this.#detectImport(stale, isNew);
     if (this.#prefixes.size === 0 || this.#turn === "others") {
-      const plan = this.#planRequired(stale) ?? this.#planBackground(stale, kindOf);
+      const plan = this.#planOthers(stale);
       this.#turn = "prefixes";
       if (plan.documents.length > 0 || this.#prefixes.size === 0) return plan;
     }
@@ -96,40 +80,35 @@ export class PassPlanner {
       const isAtEndOfLog = current === stale.readThrough && !stale.hasUnreadRows;
       if (current >= through || isAtEndOfLog) this.#prefixes.delete(prefix);
     }
-    const more = this.#hasWork(stale);
+    const more = this.#prefixes.size > 0 || stale.hasUnreadRows || this.#planOthers(stale).documents.length > 0;
     if (!more) this.#turn = "prefixes";
-    const isDeferring = more
-      ? !stale.list("", this.#offeredThrough).every(this.#eligibility())
-      : stale.currentThrough("") < this.#offeredThrough;
+    const isDeferring = stale.list("", stale.readThrough).some((document) => this.#purposeOf(document) === undefined);
     return { reached, more, isDeferring };
   }
 
-  #hasWork(stale: StaleDocuments): boolean {
-    if (this.#prefixes.size > 0 || stale.hasUnreadRows || this.#planRequired(stale) !== undefined) return true;
-    return stale.list("", this.#offeredThrough).some(this.#eligibility());
+  #detectImport(stale: StaleDocuments, isNew: (name: string) => boolean): void {
+    if (stale.size >= IMPORT_DOCUMENTS_MIN) this.#importThrough = stale.readThrough;
+    else if (stale.size >= IMPORT_NEW_DOCUMENTS_MIN) {
+      const documents = stale.list("", stale.readThrough);
+      for (const document of documents) document.isNew ??= isNew(document.name);
+      const created = documents.filter((document) => document.isNew === true);
+      if (created.length >= IMPORT_NEW_DOCUMENTS_MIN) this.#newImportThrough = stale.readThrough;
+    }
   }
 
-  #planRequired(stale: StaleDocuments): Plan | undefined {
-    const documents = stale.list("", Math.max(this.#importThrough, this.#awaitedThrough));
+  /** The oldest change that is due decides the purpose. */
+  #planOthers(stale: StaleDocuments): Plan {
+    const documents = stale.list("", stale.readThrough).filter((document) => this.#purposeOf(document) !== undefined);
     const [oldest] = documents;
-    return oldest && { purpose: oldest.since <= this.#importThrough ? "import" : "everything", documents };
+    return { purpose: (oldest && this.#purposeOf(oldest)) ?? "overdue", documents };
   }
 
-  /** Small documents go first while they are within the budget. Otherwise the oldest change decides the kind. */
-  #planBackground(stale: StaleDocuments, kindOf: (name: string) => StaleKind): Plan {
-    const offered = stale.list("", this.#offeredThrough);
-    for (const document of offered) document.kind ??= kindOf(document.name);
-    const eligible = offered.filter(this.#eligibility());
-    const small = this.#budget.allows("small") ? eligible.find(({ kind }) => kind === "small") : undefined;
-    const kind = (small ?? eligible[0])?.kind ?? "small";
-    const documents = eligible.filter((document) => document.kind === kind);
-    return { purpose: kind === "new" ? "import" : kind, documents };
-  }
-
-  /** Returns a test of whether a document may be projected now. One of unknown kind may be new. */
-  #eligibility(): (document: StaleDocument) => boolean {
-    const isAllowed = { new: true, small: this.#budget.allows("small"), large: this.#budget.allows("large") };
-    return ({ kind = "new", since }) => isAllowed[kind] || since <= this.#overdueThrough;
+  /** Rule 2, apart from the prefixes. Undefined if the document stays deferred. */
+  #purposeOf({ since, isNew }: StaleDocument): Plan["purpose"] | undefined {
+    if (since <= this.#importThrough) return "import";
+    if (since <= this.#awaitedThrough) return "everything";
+    if (since <= this.#overdueThrough) return "overdue";
+    return isNew === true && since <= this.#newImportThrough ? "import" : undefined;
   }
 }
 

@@ -1,7 +1,6 @@
 /** Messages between the main thread and the projection thread. */
 import type { ArrivalSequence, DocumentId } from "@yarrow/replica";
 import type { NameScope } from "../../scopes/served-names.ts";
-import type { BudgetMemory } from "./index-budget.ts";
 import type { Touch } from "./index-demand.ts";
 import type { Demand, PrefixSequences } from "./pass-planner.ts";
 import type { UpgradeTask } from "./projection-upgrade.ts";
@@ -19,7 +18,6 @@ export interface ProjectionSetup {
    * Shared memory holding the id of the document being processed, or 0. It is still readable after the thread has died.
    */
   readonly working: Int32Array;
-  readonly budget: BudgetMemory;
   readonly unreadable: readonly DocumentId[];
   /** The number of the last rebuild that an earlier thread has begun. */
   readonly build: number;
@@ -53,7 +51,7 @@ export type ProjectionReport =
       readonly reached: PrefixSequences;
       /** The number of the last touch that this thread has projected. */
       readonly lastTouch: number;
-      /** Whether changes were left for later to save processor time. */
+      /** Whether changes were left until something needs them. */
       readonly isDeferring: boolean;
       readonly documents: number;
       readonly cacheMisses: number;

@@ -1,6 +1,6 @@
 /**
- * Supervises the projection thread from the main thread. It notifies the thread of commits at most once per
- * PROJECTION_INTERVAL_MS unless a query waits, tracks its progress, and restarts it when it dies.
+ * Supervises the projection thread from the main thread. It wakes the thread when something needs a change or one is
+ * overdue, tracks its progress, and restarts it when it dies.
  *
  * 1. Each `follow` has the whole demand. While the projection is up to date, there are no timers and no messages.
  * 2. If the thread dies or hangs on a document, its successor records that document as unreadable.
@@ -11,7 +11,6 @@
 import type { ArrivalSequence, DocumentId } from "@yarrow/replica";
 import { messageOf } from "../../base/errors/error-message.ts";
 import type { LogLine } from "../../base/monitoring/log.ts";
-import { performance } from "../../base/time/performance.ts";
 import type { ServedNames } from "../../scopes/served-names.ts";
 import type { Child } from "../../base/threads/child.ts";
 import { joinThread } from "../../base/threads/shared-thread.ts";
@@ -20,13 +19,14 @@ import { startThread } from "../../base/threads/start-thread.ts";
 import { threadHeapMib, youngHeapMib } from "../../base/threads/thread-memory.ts";
 import type { Deadline, Scheduler } from "../../base/time/scheduler.ts";
 import { CommitMarks } from "./commit-marks.ts";
-import { sharedBudgetMemory } from "./index-budget.ts";
 import { IndexDemand } from "./index-demand.ts";
-import type { CatchUp } from "./index-demand.ts";
+import type { CatchUp, IsUnchanged } from "./index-demand.ts";
 import type { Progress, ProjectionCommand, ProjectionReport, ProjectionSetup } from "./projection-message.ts";
 import type { UpgradeTask } from "./projection-upgrade.ts";
 import {
   DEFERRAL_MS_MAX,
+  IMPORT_NEW_DOCUMENTS_MIN,
+  OVERDUE_BATCH_SHARE,
   OVERDUE_SHARE,
   PROJECTION_HEAP_MIB,
   PROJECTION_INTERVAL_MS,
@@ -45,6 +45,8 @@ export interface ProjectionOptions {
   readonly names?: ServedNames;
   readonly indexes?: readonly string[];
   readonly lastSequence: ArrivalSequence;
+  /** Default: only the thread can tell. */
+  readonly isUnchanged?: IsUnchanged;
   /** How long log rows are kept. Default: forever. */
   readonly historyMs?: number | undefined;
   readonly log: (line: LogLine) => void;
@@ -63,7 +65,7 @@ export class Projection {
   readonly #options: ProjectionOptions;
   readonly #working = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   readonly #unreadable = new Set<DocumentId>();
-  readonly #demand = new IndexDemand();
+  readonly #demand: IndexDemand;
   /** The full-text indexes that have been asked for. */
   readonly #textIndexes = new Set<TextIndex>();
   #unfilled: Unfilled = new Map();
@@ -101,13 +103,16 @@ export class Projection {
   #revisions = 0;
   #reportedBuild = 0;
   #seen: ArrivalSequence = 0;
-  /** The commits that were last offered for indexing in the background, and when, on the scheduler's clock. */
-  #offered = { through: 0, atMs: Number.NEGATIVE_INFINITY };
+  readonly #deferralMs: number;
+  /** The end of the log at the last `follow`, and its time. All times here are on the scheduler's clock. */
+  #followed = { through: 0, atMs: Number.NEGATIVE_INFINITY };
   #closed = false;
 
   constructor(options: ProjectionOptions) {
     this.#options = options;
-    this.#marks = new CommitMarks(options.lastSequence, 0, performance.now());
+    this.#demand = new IndexDemand(options.isUnchanged);
+    this.#deferralMs = Math.min(DEFERRAL_MS_MAX, (options.historyMs ?? Infinity) / 2);
+    this.#marks = new CommitMarks(options.lastSequence, 0, options.scheduler.now());
     this.#nextPass = options.scheduler.deadline("projection", () => this.#follow());
     options.scheduler.register("projection", {
       pending: () => this.#pending(),
@@ -126,7 +131,7 @@ export class Projection {
 
   /** Whether it lacks changes that were deferred on purpose, or that had to wait behind such changes. */
   get hasDeferred(): boolean {
-    return this.#sequence < this.#delayedThrough;
+    return this.#sequence < this.#delayedThrough || this.#isIdleOnPurpose();
   }
 
   /** Whether the thread may scrub the file without a call of {@link wipe}, as it does after an upgrade. */
@@ -165,17 +170,17 @@ export class Projection {
     }
   }
 
-  /** The lag at `nowMs` (performance clock) of a projection that contains everything up to `sequence`. */
-  lagMs(sequence: ArrivalSequence = this.#sequence, nowMs: number = performance.now()): number {
-    return this.#marks.lagMs(sequence, nowMs);
+  /** The lag, `agoMs` ago, of a projection that contains everything up to `sequence`. */
+  lagMs(sequence: ArrivalSequence = this.#sequence, agoMs: number = 0): number {
+    return this.#marks.lagMs(sequence, this.#options.scheduler.now() - agoMs);
   }
 
   /** Records that everything up to `sequence` is committed. */
   committed(sequence: ArrivalSequence): void {
-    if (this.#marks.committed(sequence, performance.now()) && !this.#following) this.#arm();
+    if (this.#marks.committed(sequence, this.#options.scheduler.now()) && !this.#following) this.#arm();
   }
 
-  /** Catches up with all commits so far, regardless of the interval and the budget. A retry waits, except with `retries`. */
+  /** Catches up with all commits so far, including deferred ones. A retry waits, except with `retries`. */
   hurry(retries = false): void {
     if (this.#demand.hurry(this.#marks.last) || !this.#following) this.#followSoon(retries);
   }
@@ -279,33 +284,40 @@ export class Projection {
     return this.#sequence < this.#marks.last || this.#demand.hasTouched;
   }
 
-  /** Schedules the next `follow`, immediately if the interval has already passed. */
-  #arm(delayMs: number = this.#untilNextOfferMs()): void {
-    if (!this.#nextPass.isSet && !this.#closed) this.#nextPass.within(delayMs);
+  /** Whether changes are waiting for a thread that has not been told of them. */
+  #isIdleOnPurpose(): boolean {
+    return !this.#following && this.lagMs() >= PROJECTION_INTERVAL_MS;
   }
 
-  #untilNextOfferMs(): number {
-    return this.#offered.atMs + PROJECTION_INTERVAL_MS - this.#options.scheduler.now();
+  #awaitsRetry(): boolean {
+    return this.#state.state === "failing" && this.#tenancy === undefined;
+  }
+
+  /** Schedules the next `follow` that nothing waits for. */
+  #arm(): void {
+    if (this.#closed || this.#awaitsRetry()) return;
+    // Only the thread can tell an import from many edits of a few documents.
+    const mayBeImport = this.#marks.last - this.#followed.through >= IMPORT_NEW_DOCUMENTS_MIN;
+    const untilIntervalMs = this.#followed.atMs + PROJECTION_INTERVAL_MS - this.#options.scheduler.now();
+    if (mayBeImport || this.#demand.hasTouched) this.#nextPass.within(untilIntervalMs);
+    else if (!this.#nextPass.isSet)
+      this.#nextPass.within(Math.max(untilIntervalMs, OVERDUE_SHARE * this.#deferralMs - this.lagMs()));
   }
 
   /** The queries of one turn of the event loop share a message. */
   #followSoon(retries: boolean): void {
-    const awaitsRetry = this.#state.state === "failing" && this.#tenancy === undefined;
-    if (!this.#closed && (retries || !awaitsRetry)) this.#nextPass.within(0);
+    if (!this.#closed && (retries || !this.#awaitsRetry())) this.#nextPass.within(0);
   }
 
   #follow(): void {
-    if (this.#untilNextOfferMs() <= 0)
-      this.#offered = { through: this.#marks.last, atMs: this.#options.scheduler.now() };
+    this.#followed = { through: this.#marks.last, atMs: this.#options.scheduler.now() };
     this.#send(this.#followCommand());
   }
 
   #followCommand(): ProjectionCommand {
-    const deferralMs = Math.min(DEFERRAL_MS_MAX, (this.#options.historyMs ?? Infinity) / 2);
-    // This includes the changes that would become overdue before the next message.
-    const overdue = this.#marks.committedBy(performance.now() + PROJECTION_INTERVAL_MS - OVERDUE_SHARE * deferralMs);
-    const offeredThrough = this.#offered.through;
-    const demand = { ...this.#demand.awaited, offeredThrough, overdueThrough: Math.min(overdue, offeredThrough) };
+    const overdueAtMs = this.#options.scheduler.now() - OVERDUE_SHARE * this.#deferralMs;
+    const batchMs = Math.max(PROJECTION_INTERVAL_MS, OVERDUE_BATCH_SHARE * this.#deferralMs);
+    const demand = { ...this.#demand.awaited, overdueThrough: this.#marks.committedBy(overdueAtMs + batchMs) };
     return { kind: "follow", touched: this.#demand.touched, demand };
   }
 
@@ -315,6 +327,10 @@ export class Projection {
 
   #send(command: ProjectionCommand): void {
     if (this.#closed) return;
+    if (this.#isIdleOnPurpose()) {
+      this.#deferredThrough = this.#marks.last;
+      this.#delayedThrough = this.#marks.last;
+    }
     this.#following = true;
     if (this.#tenancy !== undefined) return this.#tenancy.send(command);
     try {
@@ -346,7 +362,6 @@ export class Projection {
       textIndexes: [...this.#textIndexes],
       scope: this.#options.names?.scope,
       working: this.#working,
-      budget: sharedBudgetMemory(),
       unreadable: [...this.#unreadable],
       build: this.#reportedBuild,
     };
@@ -398,7 +413,7 @@ export class Projection {
     if (this.#sequence < this.#deferredThrough) this.#delayedThrough = this.#marks.last;
     this.#sequence = sequence;
     this.#demand.confirm(sequence, report.reached, report.lastTouch);
-    this.#marks.projected(sequence, performance.now());
+    this.#marks.projected(sequence, this.#options.scheduler.now());
     this.#unfilled = unfilled;
     this.#upgradeTasks = report.upgradeTasks;
     this.#lastDocument = lastDocument;
@@ -438,7 +453,7 @@ export class Projection {
     });
     this.#following = false;
     this.#nextPass.clear();
-    this.#arm(this.#retryMs);
+    if (!this.#closed) this.#nextPass.within(this.#retryMs);
     this.#retryMs = Math.min(this.#retryMs * 2, PROJECTION_RETRY_MAX_MS);
     this.#wake();
   }

@@ -29,19 +29,16 @@ import {
   PASS_REINDEXED_BYTES_MAX,
   PROJECTED_BODY_LENGTH_MAX,
   PROJECTED_DOCUMENT_BYTES_MAX,
-  SMALL_DOCUMENT_BYTES_MAX,
   SWEEP_DOCUMENTS_MAX,
 } from "./query-limits.ts";
 import type { ReplicaSource } from "../../store/connections/snapshots.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import { StaleDocuments } from "./stale-documents.ts";
-import type { StaleKind } from "./stale-documents.ts";
 import { TEXT_INDEXES } from "./text-indexes.ts";
 import type { TextIndex } from "./text-indexes.ts";
 
 export interface Pass extends Outcome {
   readonly position: ProjectionPosition;
-  readonly purpose: Plan["purpose"];
   /** Documents that this pass wrote or removed. */
   readonly documents: number;
   /** Changed documents that it had to decode in full, although they were large enough for the cache. */
@@ -123,8 +120,7 @@ export class Projector {
 
   pass(planner: PassPlanner): Pass {
     this.#cacheMisses = 0;
-    const { before, loaded, position, purpose } =
-      this.#skip(planner) ?? this.#source.read((store) => this.#gather(store, planner));
+    const { before, loaded, position, purpose } = this.#source.read((store) => this.#gather(store, planner));
     const moved = position.sequence !== before.sequence || position.sweptThrough !== before.sweptThrough;
     if (loaded.size > 0 || moved || before !== this.#table.position) {
       this.#table.transaction(() => {
@@ -139,7 +135,6 @@ export class Projector {
     return {
       ...outcome,
       position,
-      purpose,
       more: outcome.more || position.sweptThrough !== undefined,
       documents: loaded.size,
       cacheMisses: this.#cacheMisses,
@@ -198,14 +193,6 @@ export class Projector {
     return this.#stale.readThrough < store.prunedThrough() ? start() : position;
   }
 
-  /** Returns an empty pass if the replica need not be read. */
-  #skip(planner: PassPlanner): Gathered | undefined {
-    const { position } = this.#table;
-    if (position === undefined || position.sweptThrough !== undefined) return undefined;
-    if (this.#touched.size > 0 || planner.needsPass(this.#stale)) return undefined;
-    return { before: position, loaded: new Map(), position, purpose: "small" };
-  }
-
   #gather(store: SqliteStore, planner: PassPlanner): Gathered {
     const before = this.#position(store);
     const stale = this.#stale;
@@ -214,7 +201,7 @@ export class Projector {
     const isSweeping = before.sweptThrough !== undefined;
     const { purpose, documents }: Plan = isSweeping
       ? { purpose: "import", documents: stale.list("", last) }
-      : planner.plan(stale, (name) => this.#kindOf(store, name));
+      : planner.plan(stale, (name) => this.#isNew(store, name));
 
     const loaded = new Map<string, Loaded>();
     let bytes = 0;
@@ -246,11 +233,9 @@ export class Projector {
     return { before, loaded, position: { cursor, sequence: stale.currentThrough(""), sweptThrough }, purpose };
   }
 
-  #kindOf(store: SqliteStore, name: string): StaleKind {
+  #isNew(store: SqliteStore, name: string): boolean {
     const row = this.#isServed(name) ? store.readDocument(name) : undefined;
-    if (row === undefined) return "small";
-    if (this.#table.sequenceOf(row.id) === undefined) return "new";
-    return storedBytes(row) <= SMALL_DOCUMENT_BYTES_MAX ? "small" : "large";
+    return row !== undefined && this.#table.sequenceOf(row.id) === undefined;
   }
 
   #isServed(name: string): boolean {

@@ -14,7 +14,7 @@ import path from "node:path";
 import { abortWith } from "@yarrow/client/wire";
 import { YarrowError } from "@yarrow/protocol";
 import { endOfPrefix, lacksFirstEdit } from "@yarrow/replica";
-import type { Fact, Store } from "@yarrow/replica";
+import type { ArrivalSequence, Fact } from "@yarrow/replica";
 import type { Counters } from "../../base/monitoring/counters.ts";
 import type { Peer } from "../../api/peer.ts";
 import type { QueryOptions, QueryResult, QueryStatus } from "../../api/query.ts";
@@ -22,6 +22,7 @@ import type { LogLine } from "../../base/monitoring/log.ts";
 import { performance } from "../../base/time/performance.ts";
 import type { Scheduler } from "../../base/time/scheduler.ts";
 import type { ServedNames } from "../../scopes/served-names.ts";
+import type { SqliteStore } from "../../store/sqlite-store.ts";
 import type { SearchOptions, SearchResults } from "../../api/search.ts";
 import { requestQuarantine } from "../../documents/reader.ts";
 import { checkSearch, within } from "./check-search.ts";
@@ -41,6 +42,7 @@ import type { Find } from "./run-find.ts";
 import type { QueryWork } from "./run-query.ts";
 import { SharedReplies } from "./shared-replies.ts";
 import {
+  GLANCE_ROWS_MAX,
   QUERY_ANSWER_BYTES_MAX,
   QUERY_DEFERRED_WAIT_MS,
   QUERY_ROWS,
@@ -62,7 +64,7 @@ export interface QueriesOptions {
   /** Whether the peer has the documents with which it will serve users. */
   readonly hasArrived: () => boolean;
   readonly peer: Pick<Peer, "status" | "waitFor">;
-  readonly store: Store;
+  readonly store: SqliteStore;
   readonly names: ServedNames;
   readonly counters: Counters;
   readonly log: (line: LogLine) => void;
@@ -335,6 +337,7 @@ export class Queries {
       indexes,
       scheduler,
       lastSequence: store.lastSequence(),
+      isUnchanged: (prefix, after) => isUnchanged(store, prefix, after),
       historyMs: this.#options.config?.historyMs,
       log,
       onProgress: ({ documents, cacheMisses, ms, damaged }) => {
@@ -362,13 +365,22 @@ function prefixOf(work: QueryWork): string {
   return "search" in work ? work.search.prefix : "";
 }
 
+/** It reveals no edit, and so need not wait for a sync. A log that is long or pruned gives false. */
+function isUnchanged(store: SqliteStore, prefix: string, after: ArrivalSequence): boolean {
+  return store.syncs.peek(() => {
+    if (store.lastSequence() - after > GLANCE_ROWS_MAX || store.prunedThrough() > after) return false;
+    return !store.listArrivals(after, GLANCE_ROWS_MAX).some(({ name }) => name.startsWith(prefix));
+  });
+}
+
 /** `askedMs` is the time of this request if it shares the result of an earlier one. */
 function answerOf({ outcome, rows }: QueryReply, projection: Projection, askedMs: number | undefined): Answer {
   switch (outcome.kind) {
     case "rows": {
       const { columns, truncated, sequence, ms } = outcome;
       projection.seen(sequence);
-      const projectionLagMs = Math.round(projection.lagMs(sequence, askedMs ?? performance.now() - ms));
+      const agoMs = askedMs === undefined ? ms : performance.now() - askedMs;
+      const projectionLagMs = Math.round(projection.lagMs(sequence, agoMs));
       return { columns, rows, truncated, projectionLagMs, ms: Math.round(ms) };
     }
     case "invalid":

@@ -4,29 +4,28 @@ const KIB = 1024;
 const MIB = 1024 * KIB;
 
 /**
- * The shortest interval between updates of the projection. All writes to a document within it are projected once.
- * Higher: query results are staler. Lower: frequently written documents cost more processor time.
+ * The shortest interval between updates of the projection that nothing waits for. A change that is left for longer counts
+ * as deferred.
  */
 export const PROJECTION_INTERVAL_MS = 500;
 /**
- * The share of one core for indexing that nothing waits for, in all spaces together. It counts only the indexing thread.
- * V8's own threads add about a quarter, which makes a tenth. Lower: SQL queries wait longer.
+ * The longest that a change is deferred. Half of the history window applies if it is less. Higher: SQL queries wait
+ * longer. Lower: a document that is being edited is written to disk more often.
  */
-export const BACKGROUND_SHARE = 0.08;
-/** The processor time that such indexing can save up while it is idle. */
-export const BACKGROUND_BURST_MS = 500;
-/** The longest that a change is deferred to stay within that share. Half of the history window applies if it is less. */
 export const DEFERRAL_MS_MAX = 30_000;
 /** A change is overdue after this part of that time. The rest is left for indexing it. */
 export const OVERDUE_SHARE = 0.85;
-/** Documents up to this stored size are cheap to index, and do not wait behind larger ones. */
-export const SMALL_DOCUMENT_BYTES_MAX = 8 * KIB;
-/** This many changed documents count as an import, which is not deferred. */
+/** The changes that would be overdue within this further part are indexed with it, to share one transaction. */
+export const OVERDUE_BATCH_SHARE = 0.1;
+/** This many changed documents, or this many new ones, count as an import, which is not deferred. */
 export const IMPORT_DOCUMENTS_MIN = 4_096;
+export const IMPORT_NEW_DOCUMENTS_MIN = 128;
 /** With this many changed documents in memory, the log is read no further until some have been projected. */
 export const STALE_DOCUMENTS_MAX = 8_192;
 /** The most prefixes that are brought up to date separately. Queries under further ones wait for all documents. */
 export const AWAITED_PREFIXES_MAX = 256;
+/** The most log rows that the main thread reads to find that a query need not wait for the projection thread. */
+export const GLANCE_ROWS_MAX = 256;
 /**
  * The stored size of the documents that one pass indexes again, except in a build or an import. Higher: a query waits
  * longer for the running pass. Lower: more transactions.

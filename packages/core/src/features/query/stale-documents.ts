@@ -7,16 +7,13 @@
 import type { ArrivalSequence, Store } from "@yarrow/replica";
 import { LOG_PAGE_ROWS, PASS_ROWS_MAX, STALE_DOCUMENTS_MAX } from "./query-limits.ts";
 
-/** A `new` document has no row in the projection yet. The others are divided by what they cost to project. */
-export type StaleKind = "new" | "small" | "large";
-
 export interface StaleDocument {
   readonly name: string;
   /** Its oldest change that may be missing. */
   readonly since: ArrivalSequence;
   readonly incarnation: number;
-  /** Looked up only when a choice depends on it. */
-  kind: StaleKind | undefined;
+  /** Whether it has no row in the projection yet. Looked up only when a choice depends on it. */
+  isNew: boolean | undefined;
 }
 
 export class StaleDocuments {
@@ -49,7 +46,7 @@ export class StaleDocuments {
       for (const { name, sequence, incarnation } of page) {
         const known = this.#byName.get(name);
         if (known?.incarnation !== incarnation)
-          this.#byName.set(name, { name, since: known?.since ?? sequence, incarnation, kind: undefined });
+          this.#byName.set(name, { name, since: known?.since ?? sequence, incarnation, isNew: undefined });
         this.#readThrough = sequence;
       }
       if (page.length < LOG_PAGE_ROWS) {

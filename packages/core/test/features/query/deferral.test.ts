@@ -1,17 +1,16 @@
-/** Queries and maintenance on a peer that has no processor time left for indexing large documents. */
+/** Queries and maintenance on a peer that has deferred the indexing of changes. */
 import { spawnSync } from "node:child_process";
 import fs from "node:fs";
 import { join } from "node:path";
-import { beforeEach, expect, it, onTestFinished, vi } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { LONG, seeds } from "@yarrow/testing/rounds";
-import { sharedBudgetMemory } from "../../../src/features/query/index-budget.ts";
-import { SMALL_DOCUMENT_BYTES_MAX } from "../../../src/features/query/query-limits.ts";
+import { IMPORT_NEW_DOCUMENTS_MIN, PROJECTION_INTERVAL_MS } from "../../../src/features/query/query-limits.ts";
 import { schedulerOf } from "../../delays.ts";
 import { Random } from "../../faults/random.ts";
 import { settle, startPeer, temporaryFolder, until } from "../../peers.ts";
 
 const PATIENT = { timeoutMs: 60_000 };
-const FILLER = "-".repeat(SMALL_DOCUMENT_BYTES_MAX);
+const FILLER = "-".repeat(8_192);
 const PAGES = ["a/1", "a/2", "b/1", "b/2"];
 const WORDS_BY_NAME = "SELECT name, body ->> '$.data.word' FROM documents ORDER BY 1";
 
@@ -22,12 +21,6 @@ const search = async (peer, word, options) => namesOf((await peer.search(word, o
 const find = async (peer, word, options) =>
   namesOf(await Array.fromAsync(peer.records({ where: { word }, ...options })));
 
-beforeEach(() => {
-  const { small, large } = sharedBudgetMemory();
-  large.fill(Infinity);
-  return () => [small, large].forEach((time) => time.fill(-Infinity));
-});
-
 /** The index has each page with the word "old", and has deferred its change to "new". */
 async function startDeferring(options = {}) {
   const peer = await startPeer({ query: true, durability: "normal", ...options });
@@ -37,8 +30,8 @@ async function startDeferring(options = {}) {
   const before = indexed(peer);
   for (const name of PAGES) await write(peer, name, "new");
   await write(peer, "record", "new", "");
-  schedulerOf(peer).advance(500);
-  await until(() => indexed(peer) > before);
+  expect(await find(peer, "new", { prefix: "record", ...PATIENT })).toEqual(["record"]);
+  schedulerOf(peer).advance(PROJECTION_INTERVAL_MS);
   return { peer, indexedPages: () => indexed(peer) - before - 1 };
 }
 
@@ -63,6 +56,14 @@ it("[QRY34] queries index only their own prefix, and each document once, while S
   expect(indexedPages()).toBe(5);
 });
 
+it("[QRY34] a query whose prefix has not changed is answered without the thread", async () => {
+  const { peer } = await startDeferring();
+  schedulerOf(peer).hold("projection");
+  await write(peer, "a/1", "newer");
+  expect(await find(peer, "new", { prefix: "record", ...PATIENT })).toEqual(["record"]);
+  expect(await find(peer, "new", { prefix: "c/", ...PATIENT })).toEqual([]);
+});
+
 it("[QRY34] the wait for deferred changes counts against no timeout, and can be aborted", async () => {
   const { peer } = await startDeferring();
   const release = schedulerOf(peer).hold("projection");
@@ -79,9 +80,39 @@ it("[QRY34] the wait for deferred changes counts against no timeout, and can be 
   for (const names of await answers) expect(names).toEqual(["a/1", "a/2"]);
 });
 
-it("[QRY3] deferred changes are indexed without any budget once they are overdue", async () => {
-  const { peer } = await startDeferring({ historyMs: 2_000 });
-  await expect.poll(() => peer.status().query.lagMs).toBe(0);
+it("[QRY34] a query also waits for changes of which the thread has never been told", async () => {
+  const peer = await startPeer({ query: true });
+  await settle(peer);
+  const release = schedulerOf(peer).hold("projection");
+  await write(peer, "a/1", "new");
+  schedulerOf(peer).advance(PROJECTION_INTERVAL_MS);
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const answer = search(peer, "new", { timeoutMs: 200 });
+  await vi.advanceTimersByTimeAsync(10_000);
+  release();
+  expect(await answer).toEqual(["a/1"]);
+});
+
+it.each([
+  { options: {}, deferralMs: 30_000 },
+  { options: { historyMs: 40_000 }, deferralMs: 20_000 },
+])("[QRY3] deferred changes are indexed within $deferralMs ms, and no later ones", async ({ options, deferralMs }) => {
+  const { peer, indexedPages } = await startDeferring(options);
+  schedulerOf(peer).advance(0.9 * deferralMs - PROJECTION_INTERVAL_MS);
+  await write(peer, "later", "new");
+  await until(() => indexedPages() >= PAGES.length);
+  expect(indexedPages()).toBe(PAGES.length);
+  schedulerOf(peer).advance(0.9 * deferralMs);
+  await until(() => peer.status().query.lagMs === 0);
+});
+
+it("[QRY35] an import is indexed before the changes that were deferred earlier", async () => {
+  const { peer, indexedPages } = await startDeferring();
+  const length = IMPORT_NEW_DOCUMENTS_MIN;
+  await peer.writeRecords(Array.from({ length }, (_, index) => ({ name: `imported/${index}`, value: { index } })));
+  await until(() => indexedPages() >= length);
+  expect(indexedPages()).toBe(length);
 });
 
 it("[QRY35] `settled` indexes deferred changes, also those from before a restart", async () => {
@@ -122,7 +153,6 @@ it.for(seeds(2))("[QRY34] [ERA1] queries are current among writes and faults (se
   };
   process.on("worker", onThread);
   onTestFinished(() => void process.off("worker", onThread));
-  if (seed % 2 === 0) sharedBudgetMemory().small.fill(Infinity);
   const data = temporaryFolder();
   const peer = await startPeer({ data, query: true, indexes: ["word"], durability: "normal" });
   const words = new Map<string, string>();
@@ -170,7 +200,7 @@ it.for(seeds(2))("[QRY34] [ERA1] queries are current among writes and faults (se
     await until(() => peer.status().query.state === "failing");
     schedulerOf(peer).advance(1_000);
   };
-  const faults = [remove, rename, erase, () => peer.rebuildProjection(), () => schedulerOf(peer).advance(500)];
+  const faults = [remove, rename, erase, () => peer.rebuildProjection(), () => schedulerOf(peer).advance(13_000)];
   for (let step = 1; step <= 120; step++) {
     while (words.size < 12) await create();
     const act = step % 50 === 0 ? kill : random.pick([edit, edit, edit, ask, random.pick(faults)]);

@@ -1,6 +1,6 @@
 /** Queries right after a write, with a projection that keeps up and with one that lags. */
 import { expect, it, onTestFinished, vi } from "vitest";
-import { QUERIES_WAITING_MAX } from "../../../src/features/query/query-limits.ts";
+import { DEFERRAL_MS_MAX, QUERIES_WAITING_MAX } from "../../../src/features/query/query-limits.ts";
 import { schedulerOf } from "../../delays.ts";
 import { settle, startPeer } from "../../peers.ts";
 
@@ -33,6 +33,7 @@ it("[QRY3] the projection follows a write that no query waits for", async () => 
   const peer = await startPeer({ query: true });
   await settle(peer);
   await sell(peer, "sale");
+  schedulerOf(peer).advance(DEFERRAL_MS_MAX);
   await expect.poll(() => peer.counters().projectedDocuments).toBe(1);
 });
 

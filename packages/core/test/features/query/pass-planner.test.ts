@@ -1,29 +1,28 @@
-/** The order and the pace of indexing, on a simulated clock. */
+/** Which changes are indexed, and in which order. */
 import { expect, it } from "vitest";
-import { IndexBudget } from "../../../src/features/query/index-budget.ts";
 import { IndexDemand } from "../../../src/features/query/index-demand.ts";
 import { PassPlanner } from "../../../src/features/query/pass-planner.ts";
 import {
   AWAITED_PREFIXES_MAX,
-  DEFERRAL_MS_MAX,
   IMPORT_DOCUMENTS_MIN,
+  IMPORT_NEW_DOCUMENTS_MIN,
   STALE_DOCUMENTS_MAX,
 } from "../../../src/features/query/query-limits.ts";
 import { StaleDocuments } from "../../../src/features/query/stale-documents.ts";
 
-const memoryOf = (small, large) => ({ small: Float64Array.of(small), large: Float64Array.of(large) });
+const namesOf = (length, folder) => Array.from({ length }, (_, index) => `${folder}/${index}`);
 
-/** Runs passes over a log with these names, each of which begins with its kind, while large ones have no budget. */
+/** Runs passes over a log with these names, of which the projection lacks those under `new/`. */
 function projected(names, demand, perPass = 1) {
   const log = names.map((name, index) => ({ name, sequence: index + 1, incarnation: 1 }));
   const store = { listArrivals: (after, limit) => log.slice(after, after + limit) };
   const stale = new StaleDocuments(0);
-  const planner = new PassPlanner(new IndexBudget(memoryOf(0, Infinity), () => 0));
-  planner.demand({ prefixes: new Map(), awaitedThrough: 0, offeredThrough: log.length, overdueThrough: 0, ...demand });
+  const planner = new PassPlanner();
+  planner.demand({ prefixes: new Map(), awaitedThrough: 0, overdueThrough: 0, ...demand });
   const order = [];
   do {
     stale.readLog(store, log.length);
-    for (const { name } of planner.plan(stale, (each) => each.split("/")[0]).documents.slice(0, perPass)) {
+    for (const { name } of planner.plan(stale, (each) => each.startsWith("new/")).documents.slice(0, perPass)) {
       order.push(name);
       stale.delete(name);
     }
@@ -31,48 +30,42 @@ function projected(names, demand, perPass = 1) {
   return { order, position: stale.currentThrough("") };
 }
 
-it("[QRY3] small, new and overdue documents pass those that are deferred, which hold the position back", () => {
-  expect(projected(["large/1", "large/2", "new/1", "small/1", "large/1"], { overdueThrough: 1 })).toEqual({
-    order: ["small/1", "large/1", "new/1"],
-    position: 1,
+it("[QRY3] only overdue documents are indexed unasked, and the others hold the position back", () => {
+  expect(projected(["old/1", "new/1", "old/2", "new/2", "old/1"], { overdueThrough: 2 })).toEqual({
+    order: ["old/1", "new/1"],
+    position: 2,
   });
 });
 
 it("[QRY34] an awaited prefix takes turns with a query that waits for everything", () => {
-  const names = ["large/a1", "large/a2", "large/b1", "large/b2"];
-  const { order } = projected(names, { prefixes: new Map([["large/b", 4]]), awaitedThrough: 4 });
-  expect(order).toEqual(["large/b1", "large/a1", "large/b2", "large/a2"]);
+  const names = ["old/a1", "old/a2", "old/b1", "old/b2"];
+  const { order } = projected(names, { prefixes: new Map([["old/b", 4]]), awaitedThrough: 4 });
+  expect(order).toEqual(["old/b1", "old/a1", "old/b2", "old/a2"]);
 });
 
 it.each([IMPORT_DOCUMENTS_MIN, 3 * STALE_DOCUMENTS_MAX])(
   "[QRY35] a change of %i documents is not deferred",
   (length) => {
-    const names = Array.from({ length }, (_, index) => `large/${index}`);
-    expect(projected(names, {}, 512).position).toBe(length);
+    expect(projected(namesOf(length, "old"), {}, 512).position).toBe(length);
   },
 );
 
-it("[QRY35] all spaces together spend a tenth of the time, and small documents never wait for large ones", () => {
-  let nowMs = 0;
-  const memory = memoryOf(0, 0);
-  const spaces = [1, 2, 3].map(() => new IndexBudget(memory, () => nowMs));
-  const spentMs = { small: 0, large: 0 };
-  for (; nowMs < 100_000; nowMs += 500) {
-    for (const budget of spaces) {
-      for (const [size, ms] of Object.entries({ small: 5, large: 40 })) {
-        if (!budget.allows(size)) continue;
-        budget.spend(size, ms);
-        spentMs[size] += ms;
-      }
-    }
-  }
-  // The rest of the tenth goes to the threads of V8, which the budget cannot count.
-  expect((spentMs.small + spentMs.large) / nowMs).toBeCloseTo(0.08, 2);
-  expect(spentMs.small / nowMs).toBeCloseTo(0.03, 3);
+it("[QRY35] an import of new documents is not deferred, and the edits beside it still are", () => {
+  const edited = namesOf(IMPORT_NEW_DOCUMENTS_MIN, "old");
+  const created = namesOf(IMPORT_NEW_DOCUMENTS_MIN, "new");
+  expect(projected([...edited, ...created], {})).toEqual({ order: created, position: 0 });
+  expect(projected([...edited, ...created.slice(1)], {}).order).toEqual([]);
+});
 
-  for (let overdue = 0; overdue < 10_000; overdue++) spaces[0].spend("large", 40);
-  nowMs += DEFERRAL_MS_MAX + 400;
-  expect(spaces[0].allows("large")).toBe(true);
+it("[QRY34] a prefix that has caught up needs no further pass while other changes are deferred", () => {
+  const demand = new IndexDemand();
+  demand.confirm(2, new Map([["a/", 5]]), 0);
+  const isDone = (prefix, through) => demand.wait(prefix, through, 2).isDone();
+  expect({ same: isDone("a/", 5), later: isDone("a/", 6), other: isDone("b/", 5) }).toEqual({
+    same: true,
+    later: false,
+    other: false,
+  });
 });
 
 it("[QRY34] a query waits for an earlier repair, which is requested until a pass has confirmed it", () => {

@@ -7,7 +7,6 @@ import { LONG } from "@yarrow/testing/rounds";
 import { readCacheUsage } from "../../../src/base/caches/cache-accounts.ts";
 import { createPeer } from "../../../src/peer/create-peer.ts";
 import { CommitMarks } from "../../../src/features/query/commit-marks.ts";
-import { IndexBudget, sharedBudgetMemory } from "../../../src/features/query/index-budget.ts";
 import { OpenDocuments } from "../../../src/features/query/open-documents.ts";
 import { PassPlanner } from "../../../src/features/query/pass-planner.ts";
 import { ProjectionTable } from "../../../src/features/query/projection-table.ts";
@@ -53,7 +52,7 @@ function openProjector(
 }
 
 function everything(): PassPlanner {
-  const planner = new PassPlanner(new IndexBudget(sharedBudgetMemory()));
+  const planner = new PassPlanner();
   planner.hurry(Infinity);
   return planner;
 }
@@ -241,8 +240,8 @@ describe("the projector", () => {
       return { misses, decoded: (8 * size) / budget };
     };
     const onePrefix = () => {
-      const planner = new PassPlanner(new IndexBudget(sharedBudgetMemory()));
-      planner.demand({ prefixes: new Map([["n", Infinity]]), awaitedThrough: 0, offeredThrough: 0, overdueThrough: 0 });
+      const planner = new PassPlanner();
+      planner.demand({ prefixes: new Map([["n", Infinity]]), awaitedThrough: 0, overdueThrough: 0 });
       return planner;
     };
     const tooMany = await thirdRound(12, onePrefix);
