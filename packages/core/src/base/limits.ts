@@ -234,8 +234,8 @@ export const LOOP_BLOCKED_MS = 200;
 export const LOOP_DELAY_WINDOW_MS = 5_000;
 
 /**
- * The write-ahead log is truncated after this time without a commit. It is longer than a typing pause because a growing
- * log must also sync the file size, which makes each commit slower.
+ * The write-ahead log is copied after this time without a commit, and a large one is truncated. It is longer than a typing
+ * pause because a growing log must also sync the file size, which makes each commit slower.
  */
 export const IDLE_CHECKPOINT_MS = 30_000;
 

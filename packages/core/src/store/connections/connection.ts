@@ -25,6 +25,7 @@ import { DATABASE_FILE } from "../database-file.ts";
 import { MetaCopy } from "../damage/meta-copy.ts";
 import { mayBeDamage, translateError } from "./sqlite-error.ts";
 import { prepare, schemaCheckOf } from "./statements.ts";
+import { releaseKeptLogs } from "../durability/idle-checkpoint.ts";
 import { SyncSchedule } from "../durability/sync-schedule.ts";
 import { Totals } from "../tables/totals.ts";
 
@@ -270,6 +271,7 @@ export class Connection {
     if (mayBeDamage(translated) && this.#failed === undefined && this.#reportsDamage)
       reportDamage(this.folder, translated.message);
     if (translated instanceof StoreFailedError) this.#failed ??= translated;
+    if (translated instanceof StoreFullError) releaseKeptLogs();
     if (this.#state === "open" && error instanceof Database.SqliteError) {
       this.#state = "aborted";
       this.#problem = translated;

@@ -13,6 +13,7 @@ import { YarrowError } from "@yarrow/protocol";
 import { StoreFullError } from "@yarrow/replica";
 import { sleep } from "../../base/time/background.ts";
 import type { Connection } from "../connections/connection.ts";
+import { releaseKeptLogs } from "../durability/idle-checkpoint.ts";
 import { requestConversion } from "./conversion.ts";
 import { borrowReservedSpace } from "./reserved-space.ts";
 import { INCREMENTAL } from "./vacuum.ts";
@@ -108,9 +109,12 @@ export class FileShrinker {
 
   /** A checkpoint shortens the database file only if no reader keeps it from copying the whole log. */
   async #shortenFiles(): Promise<ShrinkObstacle | undefined> {
-    const shorten = (): boolean =>
-      this.#parts.checkpoint("truncate") ||
-      fs.statSync(this.#connection.file).size <= this.#read("page_count") * this.#read("page_size");
+    const shorten = (): boolean => {
+      if (this.#parts.checkpoint("truncate")) return true;
+      // A reader keeps old content in the log for now.
+      releaseKeptLogs();
+      return fs.statSync(this.#connection.file).size <= this.#read("page_count") * this.#read("page_size");
+    };
     while (!(await this.#afterCheckpoint(shorten))) if (!(await this.#waitForReader())) return "reader";
     return undefined;
   }

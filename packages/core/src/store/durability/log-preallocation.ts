@@ -1,7 +1,7 @@
 /**
  * Extends the write-ahead log with zeros ahead of small commits. Syncing a file that has grown must also write its size
- * and its block allocation, which costs more than the commit itself. A log grows after each start and each idle
- * period, and with a few commits per second it takes minutes to reach the length at which SQLite reuses it.
+ * and its block allocation, which costs more than the commit itself. A log grows after each start and each
+ * truncation, and with a few commits per second it takes minutes to reach the length at which SQLite reuses it.
  *
  * 1. Zeros are written only past the end of the file, and only under SQLite's write lock, so no frame is overwritten.
  * 2. Zeros are never a valid frame. Recovery stops at them, as it does at the old frames of a reused log.

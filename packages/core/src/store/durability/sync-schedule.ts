@@ -19,6 +19,7 @@
  *
  * With `durability: normal`, commits are not synced and count as synced at once. Only checkpoints make it busy.
  */
+import fs from "node:fs";
 import { assert, YarrowError } from "@yarrow/protocol";
 import type { Checkpointer, SyncSteps } from "./checkpointer.ts";
 import type { Connection } from "../connections/connection.ts";
@@ -108,6 +109,11 @@ export class SyncSchedule {
   /** Syncs the commits that `durability: normal` has left to the operating system. Errors: StoreFailedError. */
   makeDurable(): void {
     if (!this.#isFull) this.#syncNow(this.#openLog());
+  }
+
+  /** The size of the log's file, including the part that is free for reuse. */
+  get logBytes(): number {
+    return fs.fstatSync(this.#openLog().descriptor).size;
   }
 
   /** How long the sync in progress has taken, or 0 if there is none. */
