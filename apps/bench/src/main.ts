@@ -57,6 +57,7 @@ import { readTrace } from "./faults/trace-format.ts";
 import { type StrangersOptions, runStrangers } from "./faults/strangers.ts";
 import { runTrace, traceResult } from "./faults/trace.ts";
 import { runTill } from "./workloads/till.ts";
+import { type WearOptions, runWear } from "./workloads/wear.ts";
 import { runWhiteboard } from "./workloads/whiteboard.ts";
 
 const EXAMPLES = `
@@ -103,7 +104,7 @@ program
   .command("all")
   .description("measure the published results, and generate the manual's figures from them")
   .option("--only <list>", `repeat only some of: ${PLAN.map(({ name }) => name).join(", ")}`, words)
-  .option("--resume", "keep the saved results, and measure only the missing ones")
+  .option("--resume", "measure only the missing results; the saved ones must be of these sources and this processor")
   .option("--minutes <n>", "stop after this time", positive, 150)
   .option("--out <folder>", "write the results and pages here instead of into the repository")
   .option("--small", "run a smoke test at small sizes (needs --out)")
@@ -585,6 +586,16 @@ program
   .option("--minutes <list>", "minutes of dragging; 45 reach the size limit", counts, [4, 40])
   .action(async ({ minutes }: { minutes: number[] }) => {
     await conclude("whiteboard", (progress) => runWhiteboard({ minutes, progress }));
+  });
+
+program
+  .command("wear")
+  .description("count the bytes and syncs that a keystroke and a record cost the disk (needs Linux and cc)")
+  .option("--seconds <n>", "time of typing in each of two sessions", positive, 50)
+  .option("--pause <seconds>", "time after each session, for the index and the idle checkpoint", count, 35)
+  .option("--records <n>", "records at the start, and in each session in bulk", positive, 2_000)
+  .action(async (chosen: Omit<WearOptions, "progress">) => {
+    await conclude("wear", (progress) => runWear({ ...chosen, progress }));
   });
 
 program

@@ -7,11 +7,21 @@ import { replaceBlock } from "../src/report/markdown.ts";
 import { PLAN } from "../src/report/plan.ts";
 import { REPOSITORY, generate, readRun } from "../src/report/report.ts";
 import { SECTIONS } from "../src/report/sections.ts";
-import { readResult, saveResult } from "../src/output/results.ts";
+import { RUNS_TABLE, readResult, saveResult } from "../src/output/results.ts";
 import { makeScratch } from "../src/scratch.ts";
+import { EVENTS } from "../src/workloads/second-year/events.ts";
 
-const machine = { ...describeMachine(), cpu: "A processor", release: "1.2.3", commit: "abc123", load: 7 };
+const machine = {
+  ...describeMachine(),
+  cpu: "A processor",
+  release: "1.2.3",
+  commit: "abc123",
+  sources: "s1",
+  load: 7,
+};
 const head = ["measurement", "Yarrow", "One", "Two", "goal"];
+/** The capacity guide needs this figure. */
+const INGEST = [["CPU µs per update", 1, 2, 3, 1]];
 
 function resultOf(rows, more = {}) {
   const tables = [{ title: "", head, rows }];
@@ -44,14 +54,56 @@ test("every measurement in which another system did better is listed as a weakne
     ["unfinished", "unfinished", null, 9, 1],
     ["absent", null, 8, 9, 1],
     ["updates per second", 900, 1, 1, 1],
+    ["printed alike", 2.94, 2.86, null, 1],
   ];
-  const page = await pageOf({ ingest: resultOf(rows) });
+  const page = await pageOf({ ingest: resultOf([...rows, ...INGEST]) });
   expect(page.match(/(?<=\(#write-throughput\) \| )\w.*?\)/g)).toEqual([
     "higher | 5 | 3 (Two)",
     "cut off | over 5,000 | 40 (One)",
     "unfinished | unfinished | 9 (Two)",
     "absent | – | 8 (One)",
   ]);
+});
+
+test("a median is listed only against a system whose runs were all better, and the runs are not printed", async () => {
+  const medians = {
+    title: "Medians",
+    head,
+    rows: ["apart", "overlapping", "noisy best"].map((label) => [label, 9, 3, 5]),
+  };
+  const runs = [
+    ["apart, run 1", 8, 2, 5],
+    ["apart, run 2", 10, 4, 5],
+    ["overlapping, run 1", 4, 2, 5],
+    ["overlapping, run 2", 14, 4, 5],
+    ["noisy best, run 1", 8, 1, 5],
+    ["noisy best, run 2", 10, 9, 5],
+  ];
+  const page = await pageOf({ crowd: resultOf([], { tables: [medians, { title: RUNS_TABLE, head, rows: runs }] }) });
+  expect(page.match(/(?<=\(#a-crowded-document\) \| )\w.*?\)/g)).toEqual([
+    "apart | 9 | 3 (One)",
+    "noisy best | 9 | 5 (Two)",
+  ]);
+  expect(page).not.toContain("run 1");
+});
+
+test("a cost below zero is printed as 0, and the size of the noise without its sign", async () => {
+  const page = await pageOf({
+    crowd: resultOf([
+      ["heap", -1_492, 7, null],
+      [EVENTS.nothing.label, -357, 18, null],
+    ]),
+  });
+  expect(page).toContain("| heap | 0 | 7 | – | | no event, which shows the noise | 357 | 18 | – |");
+});
+
+test("the page names the processor once if all results share it, and a later commit of the same product is no difference", async () => {
+  const later = resultOf([], { machine: { ...machine, commit: "def456" } });
+  expect(await pageOf({ ingest: resultOf(INGEST), crowd: later })).not.toMatch(/measured separately|other conditions/);
+  const crowd = resultOf([], { machine: { ...machine, system: "another kernel" } });
+  const page = await pageOf({ ingest: resultOf(INGEST), crowd });
+  expect(page.match(/A processor/g)).toHaveLength(1);
+  expect(page).toMatch(/Of the 2 results, 1 had other conditions.*measured separately, .*another kernel/);
 });
 
 test("the page has measurements, and not the project's goals and targets", async () => {
@@ -61,8 +113,8 @@ test("the page has measurements, and not the project's goals and targets", async
 });
 
 test("the page says when a result is missing, comes from a smoke test or another commit, and repeats its notes", async () => {
-  const odd = { small: true, notes: ["They are counted."], machine: { ...machine, commit: "def456" } };
-  const page = await pageOf({ ingest: resultOf([]), crowd: resultOf([], odd) });
+  const odd = { small: true, notes: ["They are counted."], machine: { ...machine, commit: "def456", sources: "s2" } };
+  const page = await pageOf({ ingest: resultOf(INGEST), crowd: resultOf([], odd) });
   expect(page).toContain("They are counted. This result was measured separately, at commit def456.");
   expect(page).toContain("**This was a smoke test at a small size");
   expect(page).toContain("## Large files **This result was not measured.**");
@@ -70,7 +122,7 @@ test("the page says when a result is missing, comes from a smoke test or another
 
 test("the page names the machine of a result that was measured on another one", async () => {
   const crowd = resultOf([], { machine: { ...machine, cpu: "Another processor" } });
-  const page = await pageOf({ ingest: resultOf([]), crowd });
+  const page = await pageOf({ ingest: resultOf(INGEST), crowd });
   expect(page).toContain("measured separately, at commit abc123, on this machine: Another processor");
 });
 

@@ -1,9 +1,12 @@
 /** The runner of the published results, with workloads that fail, hang or miss a target. */
-import { readdir, writeFile } from "node:fs/promises";
+import { mkdir, readdir, writeFile } from "node:fs/promises";
+import { dirname } from "node:path";
 import { expect, test } from "vitest";
-import { RESULTS } from "../src/report/report.ts";
+import { describeMachine } from "../src/measuring/machine.ts";
+import { digestSources } from "../src/measuring/sources.ts";
+import { RESULTS, resultFile } from "../src/report/report.ts";
 import { assertPrerequisites, runAll, runPlan } from "../src/report/run.ts";
-import { readResult } from "../src/output/results.ts";
+import { readResult, saveResult } from "../src/output/results.ts";
 import { makeScratch } from "../src/scratch.ts";
 
 const WORKLOADS = `
@@ -35,6 +38,39 @@ test("a resumed run measures only the results that are missing", async () => {
   expect(await runPlan(plan, options, program)).toEqual([]);
   const wordsOf = async (name) => (await readResult(scratch.inside(`${RESULTS}/${name}.json`))).words;
   expect([await wordsOf("misses"), await wordsOf("other")]).toEqual([["--size", "9"], ["again"]]);
+});
+
+test.each([
+  [{ sources: "other" }, "till is from other sources of the product"],
+  [{ sources: undefined }, "till is from other sources of the product"],
+  [{ cpu: "Another processor" }, "till is from another processor (Another processor"],
+  [{ cores: 999 }, "till is from another processor"],
+])("a run is not resumed over a result with %o", async (difference, message) => {
+  await using scratch = await makeScratch("run");
+  const save = (name, more) =>
+    saveResult({ machine: { ...describeMachine(), ...more } }, resultFile(scratch.path, name));
+  await save("day", { commit: "an earlier commit of the same sources" });
+  await save("till", difference);
+  await expect(runAll({ resume: true, out: scratch.path, minutes: 0 })).rejects.toThrow(message);
+});
+
+test("the digest of the sources follows the product and its dependencies, and nothing else", async () => {
+  await using scratch = await makeScratch("run");
+  const changesDigest = async (path) => {
+    const before = digestSources(scratch.path);
+    await mkdir(dirname(scratch.inside(path)), { recursive: true });
+    await writeFile(scratch.inside(path), before);
+    return digestSources(scratch.path) !== before;
+  };
+  const product = ["packages/core/src/a/b.ts", "packages/core/src/a/b.ts", "apps/peer/bin/yarrow.js", "pnpm-lock.yaml"];
+  const others = [
+    "docs/BENCHMARKS.md",
+    `${RESULTS}/day.json`,
+    "packages/core/test/a.ts",
+    "packages/core/src/README.md",
+  ];
+  for (const path of product) expect(await changesDigest(path), path).toBe(true);
+  for (const path of others) expect(await changesDigest(path), path).toBe(false);
 });
 
 test("a run asks only for the programs that its own measurements need", () => {

@@ -6,6 +6,7 @@ import { arch, cpus, loadavg, platform, release, totalmem } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { BUILD } from "../servers/processes.ts";
+import { digestSources } from "./sources.ts";
 
 export interface Machine {
   readonly measuredAt: string;
@@ -19,6 +20,8 @@ export interface Machine {
   /** The version of the measured build. */
   readonly release: string;
   readonly commit: string;
+  /** See {@link digestSources}. Results of release 0.13.0 and earlier lack it. */
+  readonly sources?: string;
   readonly versions: Readonly<Record<string, string>>;
 }
 
@@ -39,13 +42,27 @@ export function describeMachine(): Machine {
     node: process.version,
     release: versionIn(BUILD),
     commit: describeCommit(),
+    sources: digestSources(BUILD),
     versions: Object.fromEntries(["yjs", "y-websocket", "ws"].map((name) => [name, versionOf(name)])),
   };
 }
 
-export function describeHardware({ cpu, cores, memoryGiB, system, node, versions }: Machine): string {
+export function describeProcessor({ cpu, cores }: Machine): string {
+  return `${cpu}, ${cores} cores`;
+}
+
+/** The machine apart from its processor. */
+export function describeSystem({ memoryGiB, system, node, versions }: Machine): string {
   const libraries = Object.entries(versions).map(([name, version]) => `${name} ${version}`);
-  return `${cpu}, ${cores} cores, ${memoryGiB} GiB, ${system}; node ${node}, ${libraries.join(", ")}`;
+  return `${memoryGiB} GiB, ${system}; node ${node}, ${libraries.join(", ")}`;
+}
+
+export function describeHardware(machine: Machine): string {
+  return `${describeProcessor(machine)}, ${describeSystem(machine)}`;
+}
+
+export function hasSameProduct(one: Machine, other: Machine): boolean {
+  return (one.sources ?? one.commit) === (other.sources ?? other.commit);
 }
 
 export function formatMachine(machine: Machine): string {

@@ -57,6 +57,14 @@ export interface SavedResult extends Result {
 /** The figures at one size, by their label. */
 export type Point = Readonly<Record<string, number>>;
 
+/** The title of a table with the runs behind other tables' medians, which the published pages leave out. */
+export const RUNS_TABLE = "The figures of each run";
+
+/** The label of a row in that table. Runs are counted from 0. */
+export function runLabel(label: string, run: number): string {
+  return `${label}, run ${run + 1}`;
+}
+
 /** A table with a column for each size. */
 export function tableOfSizes(label: string, sizes: readonly number[], points: readonly Point[]): Table {
   const rows = Object.keys(points[0]!).map((what) => [what, ...points.map((point) => point[what])]);

@@ -7,11 +7,13 @@ import {
   ageCosts,
   deviceValues,
   diskUse,
+  diskWrites,
   featureCosts,
   idleFollowers,
   memoryUse,
   millionUsers,
   planningValues,
+  scaling,
 } from "./capacity.ts";
 import { IMAGES } from "./chart.ts";
 import type { Figures, Run } from "./figures.ts";
@@ -38,8 +40,10 @@ export const BLOCKS: readonly Block[] = [
   { path: CAPACITY, name: "memory", write: memoryUse },
   { path: CAPACITY, name: "idle followers", write: idleFollowers },
   { path: CAPACITY, name: "disk", write: diskUse },
+  { path: CAPACITY, name: "disk writes", write: diskWrites },
   { path: CAPACITY, name: "age", write: ageCosts },
   { path: CAPACITY, name: "a million users", write: millionUsers },
+  { path: CAPACITY, name: "scaling", write: scaling },
   { path: "docs/guides/slow-networks.md", name: "data plan", write: dataPlan },
 ];
 

@@ -6,9 +6,11 @@ import { FEATURE_FIGURES, SETUPS } from "../workloads/features/features.ts";
 import { EVENTS, type EventKind, isTimed } from "../workloads/second-year/events.ts";
 import { costColumn, heapColumn } from "../workloads/second-year/second-year.ts";
 import { SERVICE_FIGURES, serviceColumn } from "../workloads/spaces/service.ts";
+import { describeProcessor, hasSameProduct } from "../measuring/machine.ts";
 import { type Cell, formatFigure, formatMarkdown } from "../output/table.ts";
 import type { Figures, Run } from "./figures.ts";
 import { wrap } from "./markdown.ts";
+import { PLAN } from "./plan.ts";
 
 const UPDATES_PER_TAB = 1_000 / KEY_INTERVAL_MS / TABS_PER_TYPIST;
 const KEYSTROKE_MS_MAX = 100;
@@ -136,6 +138,26 @@ export function diskUse({ growth, files }: Run): string[] {
   return [
     wrap(`A document with one line of text takes about ${about(bytes)} bytes, including its metadata. A large file takes
       ${files.text("disk, times the file's size")} times its size.`),
+  ];
+}
+
+export function diskWrites({ wear }: Run): string[] {
+  return wear.tables.map(({ head, rows }) => formatMarkdown(head, rows));
+}
+
+/** The measurement of write throughput is the yardstick, because it is short and keeps the main thread busy. */
+export function scaling(run: Run): string[] {
+  const { command } = PLAN.find(({ name }) => name === "ingest")!;
+  const machines = Object.values(run).flatMap(({ result }) => result?.machine ?? []);
+  const isOneRun = machines.every(
+    (machine) =>
+      hasSameProduct(machine, machines[0]!) && describeProcessor(machine) === describeProcessor(machines[0]!),
+  );
+  const caveat = isOneRun ? "" : "The values come from several processors or releases, so this is rough.";
+  return [
+    `\`\`\`sh\nnpm run bench -- ${command} --servers yarrow\n\`\`\``,
+    wrap(`The benchmarks' machine took ${run.ingest.text("CPU µs per update")} CPU µs per update. If yours takes twice as
+      long, halve the planning values for tabs, updates and devices. ${caveat}`),
   ];
 }
 

@@ -1,10 +1,16 @@
 /** Looks up figures in the saved results. A result that was not measured gives dashes, but a wrong label throws. */
 import type { SavedResult, Table } from "../output/results.ts";
 import { type Cell, formatFigure } from "../output/table.ts";
+import { EVENTS } from "../workloads/second-year/events.ts";
 import type { ResultName } from "./plan.ts";
 
 /** The figures of every published result. */
 export type Run = Readonly<Record<ResultName, Figures>>;
+
+/** `RUNS_TABLE`, or its predecessor in results of release 0.13.0 and earlier, which has only the 99th percentiles. */
+const OF_EACH_RUN = / of each run/u;
+/** That table leaves this out of its labels. */
+const PERCENTILE = ": keystroke to another tab, 99th percentile ms";
 
 export class Figures {
   readonly result: SavedResult | undefined;
@@ -13,12 +19,22 @@ export class Figures {
     this.result = result;
   }
 
-  /** Without the columns of targets, which are meant for contributors. */
+  /** Without the columns of targets and the single runs, which are meant for contributors. */
   get tables(): Table[] {
-    return (this.result?.tables ?? []).map(({ title, head, rows }) => {
+    const shown = (this.result?.tables ?? []).filter(({ title }) => !OF_EACH_RUN.test(title));
+    return shown.map(({ title, head, rows }) => {
       const isShown = (_: Cell, at: number): boolean => head[at] !== "goal";
-      return { title, head: head.filter(isShown), rows: rows.map((row) => row.filter(isShown)) };
+      return { title, head: head.filter(isShown), rows: rows.map((row) => withoutNegatives(row.filter(isShown))) };
     });
+  }
+
+  /** The runs of which a figure is the median. It is empty for a single measurement. */
+  runs(row: string, column: string): Cell[] {
+    const table = this.result?.tables.find(({ title }) => OF_EACH_RUN.test(title));
+    if (table === undefined) return [];
+    const labels = [row, row.replace(PERCENTILE, "")];
+    const found = table.rows.filter(([label]) => labels.includes(String(label).replace(/, run \d+$/u, "")));
+    return found.map((cells) => cells[table.head.indexOf(column)]);
   }
 
   /** `row` is the row's first cell, or undefined for the first row of the table that has the column. */
@@ -63,4 +79,13 @@ export function isOurs(column: string): boolean {
 export function numberOf(cell: Cell): number {
   if (cell === "unfinished") return Infinity;
   return typeof cell === "string" ? Number(cell.replaceAll(/over |,/gu, "")) : (cell ?? Number.NaN);
+}
+
+/** No figure can be negative except through noise. The row that shows the size of the noise keeps its magnitudes. */
+function withoutNegatives(row: readonly Cell[]): Cell[] {
+  const showsNoise = row[0] === EVENTS.nothing.label;
+  return row.map((cell) => {
+    if (typeof cell !== "number" || cell >= 0) return cell;
+    return showsNoise ? -cell : 0;
+  });
 }

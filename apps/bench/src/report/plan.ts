@@ -1,4 +1,4 @@
-/** The published results, with the commands that measure them. The sizes are chosen for about 130 minutes on two cores. */
+/** The published results, with the commands that measure them. The sizes are chosen for about 135 minutes on two cores. */
 
 export interface Measurement {
   /** Names the result's file. */
@@ -109,6 +109,7 @@ export const PLAN = [
     needs: ["cc"],
     minutesMax: 2,
   },
+  { name: "wear", command: "wear", small: "--seconds 1 --pause 0 --records 20", needs: ["cc"], minutesMax: 8 },
   { name: "whiteboard", command: "whiteboard", small: "--minutes 1", minutesMax: 3 },
   { name: "till", command: "till", small: "--movements 10,200 --sales 3", minutesMax: 2 },
   { name: "rules", command: "rules", small: "--writes 10", minutesMax: 3 },

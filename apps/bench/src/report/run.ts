@@ -8,15 +8,16 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { installCompetitors } from "../servers/contenders.ts";
 import { kill } from "../servers/processes.ts";
+import { type Machine, describeMachine, describeProcessor, hasSameProduct } from "../measuring/machine.ts";
 import { readResult, saveResult } from "../output/results.ts";
 import { makeScratch } from "../scratch.ts";
 import { type Measurement, PLAN } from "./plan.ts";
-import { REPOSITORY, RESULTS, resultFile } from "./report.ts";
+import { REPOSITORY, RESULTS, readRun, resultFile } from "./report.ts";
 
 export interface RunOptions {
   /** Measures these results and keeps the others. Without it, all saved results are removed first. */
   readonly only?: readonly string[];
-  /** Keeps the saved results, and measures only the missing ones. */
+  /** Keeps the saved results, and measures only the missing ones. The saved ones must be of this product and processor. */
   readonly resume?: boolean;
   /** The time limit of the whole run. */
   readonly minutes: number;
@@ -37,6 +38,7 @@ export async function runAll(options: RunOptions): Promise<string[]> {
     throw new Error("A smoke test or another build must not replace the published results. Add --out FOLDER.");
   if (out === undefined && statfsSync(tmpdir()).type === TMPFS_MAGIC)
     throw new Error(`${tmpdir()} is in memory, where a disk sync costs nothing. Set TMPDIR to a folder on a disk.`);
+  if (resume) await assertResumable(out ?? REPOSITORY, describeMachine());
   assertPrerequisites(plan);
   await installCompetitors(say);
   if (only === undefined && !resume) await rm(join(out ?? REPOSITORY, RESULTS), { recursive: true, force: true });
@@ -89,6 +91,22 @@ export async function runPlan(plan: readonly Measurement[], options: RunOptions,
   }
   await Promise.all(background);
   return missing;
+}
+
+/** Throws if a saved result could not be compared with those that this machine is about to measure. */
+async function assertResumable(root: string, machine: Machine): Promise<void> {
+  for (const [name, { result }] of Object.entries(await readRun(root))) {
+    if (result === undefined) continue;
+    const refuse = (reason: string): never => {
+      throw new Error(
+        `The saved result ${name} ${reason}. Run the command without --resume to measure all results again.`,
+      );
+    };
+    const saved = result.machine;
+    if (!hasSameProduct(saved, machine)) refuse(`is from other sources of the product, at commit ${saved.commit}`);
+    if (describeProcessor(saved) !== describeProcessor(machine))
+      refuse(`is from another processor (${describeProcessor(saved)}) than this one (${describeProcessor(machine)})`);
+  }
 }
 
 async function runWithin(limitMs: number, words: readonly string[], folder: string): Promise<void> {

@@ -2,7 +2,7 @@
 import { SHAPES } from "../workloads/awkward/documents.ts";
 import { LIMIT_MIB } from "../workloads/awkward/measured-peer.ts";
 import { TABS } from "../workloads/awkward/operations.ts";
-import { RETURN_SECONDS_MAX, RUNS_TABLE, SLOW_SYNC_MS } from "../workloads/compare/day-rows.ts";
+import { RETURN_SECONDS_MAX, SLOW_SYNC_MS } from "../workloads/compare/day-rows.ts";
 import { CRASH_RATE, WRITERS } from "../workloads/compare/rows.ts";
 import { STEP_TIMEOUT_MS } from "../workloads/compare/working-day.ts";
 import { SPACES } from "../workloads/devices/deployment.ts";
@@ -13,6 +13,7 @@ import { RETURN_MS_MAX } from "../workloads/devices/takeover.ts";
 import { PAGE_KB } from "../workloads/features/features.ts";
 import { ARCHIVE_KEEP_DAYS } from "../workloads/second-year/shop.ts";
 import { formatCell } from "../output/table.ts";
+import { WEAR_PAGE_KB } from "../workloads/wear.ts";
 import { BOARD } from "../workloads/whiteboard.ts";
 import type { Figures } from "./figures.ts";
 import type { ResultName } from "./plan.ts";
@@ -23,7 +24,7 @@ export interface Section {
   readonly question: string;
   readonly method: (figures: Figures) => string;
   readonly hasChart?: boolean;
-  /** Rows in which a lower figure is not better, and tables that only repeat others. */
+  /** Rows in which a lower figure is not better. */
   readonly notCosts?: readonly string[];
 }
 
@@ -33,7 +34,6 @@ export const SECTIONS: readonly Section[] = [
     title: "Typing on one server",
     question: "How many open editors does one server carry?",
     hasChart: true,
-    notCosts: [RUNS_TABLE],
     method: (day) => `In this *working day*, each rich-text document has 44 KB and is open in three tabs. One tab in ten
       types five keys per second, some of them backspaces, and moves its cursor with each key. Every tab renews its
       awareness state every 15 s. After a warm-up, typing and memory are measured in ${day.option("runs")} runs of
@@ -52,7 +52,6 @@ export const SECTIONS: readonly Section[] = [
     title: "Typing on three servers",
     question: "What does replication cost?",
     hasChart: true,
-    notCosts: [RUNS_TABLE],
     method: (
       day,
     ) => `The same working day runs with each document's three tabs on three different servers, without TLS or
@@ -97,6 +96,21 @@ export const SECTIONS: readonly Section[] = [
     method:
       () => `The working day runs on one peer, while a preloaded library adds ${SLOW_SYNC_MS} ms to each disk sync.
       A keystroke waits for the disk, and a cursor does not.`,
+  },
+  {
+    name: "wear",
+    title: "Writes to disk",
+    question: "How many bytes and syncs does a write cost the disk?",
+    method: (
+      wear,
+    ) => `Each figure is for one write, on a daemon with tokens and ${wear.option("records")} records. Each typist
+      edits a page of ${WEAR_PAGE_KB} KB for ${wear.option("seconds")} s. A write is sent when the one before it is
+      acknowledged, so no two share a commit. Writes that arrive together cost less. The second of two sessions is
+      measured, with the pause of ${wear.option("pause")} s after it, in which the peer indexes and checkpoints. No query
+      runs; each one that covers an edited page would index that page again.
+
+      The bytes are the 4 KiB blocks that the daemon's system calls write between two syncs of a file. The file system's
+      journal and a flash card's own pages add to them.`,
   },
   {
     name: "crowd",

@@ -3,7 +3,7 @@ import { floorCluster } from "../workloads/compare/clusters.ts";
 import { SLOW_SYNC_MS, dayLabel, openingLabels } from "../workloads/compare/day-rows.ts";
 import { SERVICE_FIGURES, serviceColumn } from "../workloads/spaces/service.ts";
 import { type Cell, formatFigure, formatMarkdown } from "../output/table.ts";
-import { type Run, isOurs, numberOf } from "./figures.ts";
+import { type Figures, type Run, isOurs, numberOf } from "./figures.ts";
 import { bullets, wrap } from "./markdown.ts";
 import { SECTIONS, type Section, linkTo } from "./sections.ts";
 
@@ -42,7 +42,8 @@ const UNMEASURED = [
 
 export function weaknesses(run: Run): string[] {
   return [
-    "In these measurements, another system did better than Yarrow with its default settings. Lower is better.",
+    wrap(`In these measurements, another system did better than Yarrow with its default settings. Lower is better. A
+      difference is left out if the two figures are printed alike, or if the runs behind two medians overlap.`),
     formatMarkdown(
       ["result", "measurement", "Yarrow", "best other system"],
       SECTIONS.flatMap((section) => lossesOf(section, run)),
@@ -57,22 +58,30 @@ export function weaknesses(run: Run): string[] {
 
 /** The rows in which another system has a lower figure than Yarrow, or has one where Yarrow has none. */
 function lossesOf(section: Section, run: Run): Cell[][] {
-  const { tables } = run[section.name];
+  const figures = run[section.name];
+  const { tables } = figures;
   return tables.flatMap(({ title, head, rows }) =>
     rows.flatMap((row) => {
       const label = String(row[0]);
-      if (!head.includes("Yarrow") || section.notCosts?.some((one) => one === label || one === title)) return [];
+      if (!head.includes("Yarrow") || section.notCosts?.includes(label)) return [];
       const ours = row[head.indexOf("Yarrow")];
       const [best] = head
         .map((name, at) => ({ name, value: row[at] }))
         // A lower bound is a text, and does not show that its system did better.
         .filter(({ name, value }) => typeof value === "number" && isOtherSystem(name))
+        .filter(({ name, value }) => formatFigure(value) !== formatFigure(ours) && !runsOverlap(figures, label, name))
         .sort((a, b) => numberOf(a.value) - numberOf(b.value));
       if (best === undefined || numberOf(ours) <= numberOf(best.value)) return [];
       const what = tables.length > 1 ? `${title}: ${label}` : label;
       return [[linkTo(section), what, ours, `${formatFigure(best.value)} (${best.name})`]];
     }),
   );
+}
+
+/** Whether one of Yarrow's runs was as good as one of the other system's. */
+function runsOverlap(figures: Figures, label: string, other: string): boolean {
+  const complete = (column: string): number[] => figures.runs(label, column).filter((run) => typeof run === "number");
+  return Math.min(...complete("Yarrow")) <= Math.max(...complete(other));
 }
 
 /** The relay would win nearly every row, so it has its own paragraph. */

@@ -12,7 +12,8 @@ import { BUILD, PeerProcess, freePort, kill, launch } from "../servers/processes
 import { processorSeconds } from "../measuring/processor-time.ts";
 import type { Progress } from "../output/progress.ts";
 import { residentMB } from "../measuring/resident-memory.ts";
-import type { Check, Result } from "../output/results.ts";
+import { type Check, RUNS_TABLE, type Result, runLabel } from "../output/results.ts";
+import type { Cell } from "../output/table.ts";
 import { makeScratch } from "../scratch.ts";
 import { median } from "../measuring/statistics.ts";
 import { pause } from "../waiting.ts";
@@ -34,6 +35,10 @@ const LABELS = {
   embedded: "Yarrow, embedded",
   hocuspocus: "Hocuspocus",
 };
+const FIGURES = [
+  ["CPU ms", "processorMs"],
+  ["memory MB", "memoryMB"],
+] as const;
 /** The largest allowed ratios of an embedded peer to Hocuspocus. */
 const RATIOS_MAX: Cost = { processorMs: 2, memoryMB: 1.25 };
 /** Measuring continues this long after a server listens, so that work which it puts off counts too. */
@@ -65,8 +70,13 @@ export async function runStart({ rounds: count, progress }: StartOptions): Promi
   }
   const ratio = (server: keyof Round, figure: keyof Cost): number =>
     median(rounds.map((round) => round[server][figure] / round.hocuspocus[figure]));
-  const cells = (figure: keyof Cost): number[] =>
-    (Object.keys(LABELS) as (keyof Round)[]).map((server) => median(rounds.map((round) => round[server][figure])));
+  const head = ["measurement", ...Object.values(LABELS)];
+  const rowsOf = (some: readonly Round[], labelOf: (label: string) => string): Cell[][] =>
+    FIGURES.map(([label, figure]) => [
+      labelOf(label),
+      ...(Object.keys(LABELS) as (keyof Round)[]).map((server) => median(some.map((round) => round[server][figure]))),
+    ]);
+  const runRows = rounds.flatMap((round, run) => rowsOf([round], (label) => runLabel(label, run)));
   const judge = (what: string, figure: keyof Cost): Check => ({
     name: `${what} to start an embedded peer: at most ${RATIOS_MAX[figure]} times that of Hocuspocus`,
     good: ratio("embedded", figure) <= RATIOS_MAX[figure],
@@ -77,14 +87,8 @@ export async function runStart({ rounds: count, progress }: StartOptions): Promi
     summary: "the cost of starting a server on an empty data folder, from a packed install",
     options: { rounds: count },
     tables: [
-      {
-        title: "Medians",
-        head: ["measurement", ...Object.values(LABELS)],
-        rows: [
-          ["CPU ms", ...cells("processorMs")],
-          ["memory MB", ...cells("memoryMB")],
-        ],
-      },
+      { title: "Medians", head, rows: rowsOf(rounds, (label) => label) },
+      { title: RUNS_TABLE, head, rows: runRows },
     ],
     checks: [judge("processor time", "processorMs"), judge("memory", "memoryMB")],
   };

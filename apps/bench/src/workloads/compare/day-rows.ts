@@ -1,6 +1,7 @@
 /** The rows of the comparison that run the working day: on one server, on three, and on a slow disk. */
 import { yarrow } from "../../servers/contenders.ts";
 import { slowDiskEnvironment } from "../../servers/slow-disk.ts";
+import { RUNS_TABLE, runLabel } from "../../output/results.ts";
 import { formatCell } from "../../output/table.ts";
 import { TABS_PER_DOCUMENT } from "./arrivals.ts";
 import { floorCluster, hocuspocusCluster, yarrowCluster } from "./clusters.ts";
@@ -11,7 +12,6 @@ import { type Day, type DayOptions, measureDay, unlessLate } from "./working-day
 
 export const SLOW_SYNC_MS = 5;
 export const RETURN_SECONDS_MAX = 15;
-export const RUNS_TABLE = "The 99th percentile of each run, in ms";
 
 const FIGURES = {
   p50: ["keystroke to another tab, median ms", ({ keys }) => keys.p50Ms],
@@ -75,6 +75,7 @@ async function measureDays(
   const lines: Line[] = [];
   const { daySeconds: seconds, runs, warmUpSeconds: warmUps, giveUpMs = Infinity } = sizes;
   const returnSecondsMax = figures.includes("back") ? RETURN_SECONDS_MAX : 0;
+  const typingFigures = figures.filter((figure) => figure !== "back");
   const overloaded = new Set<string>();
   for (const [at, tabs] of sizes.tabs.entries()) {
     const warmUpSeconds = warmUps?.[at] ?? warmUps?.at(-1) ?? (2 * seconds) / 3;
@@ -89,7 +90,7 @@ async function measureDays(
     }
     lines.push(...figures.map((figure) => lineOf(days, figure, dayLabel(tabs, figure))));
     if (warmUps !== undefined) lines.push(...warmUpLines(days, tabs, warmUpSeconds));
-    if (runs > 1) lines.push(...runLines(days, tabs, runs));
+    if (runs > 1) lines.push(...typingFigures.flatMap((figure) => runLines(days, figure, tabs, runs)));
     if (options.timesOpening) lines.push(...openingLines(days, tabs));
   }
   return lines;
@@ -108,10 +109,10 @@ function warmUpLines(days: readonly Day[], tabs: number, seconds: number): Line[
   }));
 }
 
-function runLines(days: readonly Day[], tabs: number, runs: number): Line[] {
+function runLines(days: readonly Day[], figure: Figure, tabs: number, runs: number): Line[] {
   return Array.from({ length: runs }, (_, at) => {
     const one = days.map((day) => ({ ...day, ...day.runs[at] }));
-    return { ...lineOf(one, "p99", `${formatCell(tabs)} tabs, run ${at + 1}`), table: RUNS_TABLE };
+    return { ...lineOf(one, figure, runLabel(dayLabel(tabs, figure), at)), table: RUNS_TABLE };
   });
 }
 
