@@ -37,7 +37,7 @@ export const SECTIONS: readonly Section[] = [
     method: (day) => `In this *working day*, each rich-text document has 44 KB and is open in three tabs. One tab in ten
       types five keys per second, some of them backspaces, and moves its cursor with each key. Every tab renews its
       awareness state every 15 s. After a warm-up, typing and memory are measured in ${day.option("runs")} runs of
-      ${day.option("daySeconds")} s, and the first table shows their medians. Then all connections drop and return at once.
+      ${day.option("daySeconds")} s, and the table shows their medians. Then all connections drop and return at once.
       The tabs are simulated in one process, and do not echo each other's awareness states as y-websocket's provider does.
 
       Hocuspocus stores its documents in SQLite and y-websocket-server in LevelDB, both with default settings. They show
@@ -110,7 +110,8 @@ export const SECTIONS: readonly Section[] = [
       runs; each one that covers an edited page would index that page again.
 
       The bytes are the 4 KiB blocks that the daemon's system calls write between two syncs of a file. The file system's
-      journal and a flash card's own pages add to them.`,
+      journal and a flash card's own pages add to them. So does a write-ahead log that grows, as it does in the first
+      minutes of a longer session.`,
   },
   {
     name: "crowd",
