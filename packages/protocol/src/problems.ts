@@ -182,6 +182,12 @@ export const PROBLEMS = {
     title: "Documents have lost content",
     remedy: "Link a peer that has them, or accept the loss with `yarrow quarantine release`.",
   },
+  /** Reading a record for devices needs too much memory or time, so their collections lack it or its changes. */
+  record: {
+    message: "a record is too large to be sent to devices",
+    title: "Collections lack a record",
+    remedy: "Replace the record with a smaller one, or delete it.",
+  },
   /** The database was damaged and has been repaired. */
   repair: {
     message: "the database was damaged and has been repaired; check the disk",

@@ -31,10 +31,10 @@ export const LOAD_GROWTH = 1.5;
 export const LOAD_PAUSE_MS = 500;
 /** The filter with which a poll describes the names of a selection. Higher: larger polls, but fewer of them. */
 export const NAME_FILTER_BYTES_MAX = 512;
+/** Up to that size, about one other name in 30,000 passes the filter. */
+export const NAME_FILTER_BYTES_PER_NAME = 12;
 /** Time between the empty lines that a peer sends while it searches for a selection. */
 export const SEARCH_HEARTBEAT_MS = 2_000;
-/** How long a peer collects further changes after some that were all outside a selection. */
-export const OUTSIDE_PAUSE_MS = 100;
 /** The latest deleted names that a comparison includes while another peer may have missed their deletion. */
 export const LATEST_DELETIONS_MAX = 50;
 /** Names that a device asks for in one request. */

@@ -29,7 +29,7 @@ export interface PullRequest {
   readonly announce?: boolean | undefined;
   /** Extension, instead of all other fields: asks for records by name, also deleted ones. */
   readonly wanted?: readonly { readonly name: string; readonly known?: Known | undefined }[] | undefined;
-  /** Extension: the tag of the conflict counts that the device has. A change of the counts then ends the wait. */
+  /** Extension: the tag of the conflict counts that the device has. A new count of a name in `held` ends the wait. */
   readonly conflicts?: string | undefined;
   /**
    * Only the records that match are sent. Even if it is empty, a comparison may leave out deleted names, so the device
@@ -39,8 +39,8 @@ export interface PullRequest {
   /** With `since` and `where`: the names that the device has, as `name-filter.ts` encodes them. Default: all. */
   readonly held?: string | undefined;
   /**
-   * With `since`: the response has `ended`, and a deletion ends the wait. It implies `announce`. With `only`, the response
-   * has nothing else, and covers all changes so far, or has the status 410.
+   * With `since`: the response has `ended`. An end cuts the wait short only if its name is in `held`. It implies `announce`.
+   * With `only`, the response has nothing else, and covers all changes so far, or has the status 410.
    */
   readonly ends?: true | "only" | undefined;
   /** Instead of all other fields: asks which of these names belong in `ended`. */

@@ -1,11 +1,11 @@
 /** A Bloom filter of names. With it, a peer can keep a poll waiting while only other names change. */
 import { fromBase64, toBase64 } from "./base64.ts";
-import { NAME_FILTER_BYTES_MAX } from "./collection-limits.ts";
+import { NAME_FILTER_BYTES_MAX, NAME_FILTER_BYTES_PER_NAME } from "./collection-limits.ts";
 
 /** Undefined if there are so many names that the filter would exclude few others. */
 export function encodeNameFilter(names: readonly string[]): string | undefined {
   if (names.length > 4 * NAME_FILTER_BYTES_MAX) return undefined;
-  const bytes = new Uint8Array(Math.min(3 * names.length + 3, NAME_FILTER_BYTES_MAX));
+  const bytes = new Uint8Array(Math.min(NAME_FILTER_BYTES_PER_NAME * names.length + 3, NAME_FILTER_BYTES_MAX));
   for (const probe of names.flatMap(probesOf)) {
     const bit = probe % (8 * bytes.length);
     bytes[bit >> 3]! |= 1 << (bit & 7);

@@ -262,7 +262,7 @@ export function requestQuarantine(store: Store, ...names: readonly string[]): vo
   else void reader.quarantine(names);
 }
 
-class DamageError extends YarrowError {}
+export class DamageError extends YarrowError {}
 
 /** For a caller that can do without the content of a damaged document. */
 export function unlessDamaged<T>(read: () => T): T | undefined {

@@ -14,6 +14,7 @@ import type { DocumentCopier } from "../documents/copy.ts";
 import type { ChangeFeed } from "../documents/feed/change-feed.ts";
 import type { WaitingDevices } from "../documents/feed/waiting-devices.ts";
 import type { CollectionParts } from "../features/collections/parts.ts";
+import type { SharedPulls } from "../features/collections/pull/pull.ts";
 import type { CursorCipher } from "./prefix-cursors.ts";
 import type { PeerConflicts } from "../features/conflicts/peer-conflicts.ts";
 import type { PeerContent } from "../features/content/peer-content.ts";
@@ -118,7 +119,7 @@ export interface Sources extends HostSources {
   readonly feed: ChangeFeed;
   readonly devices: WaitingDevices;
   readonly cursors: CursorCipher;
-  readonly collections: CollectionParts;
+  readonly collections: CollectionParts & SharedPulls;
   readonly records: ListParts & WriteParts;
   readonly queries: Queries;
   readonly handOvers: HandOvers;

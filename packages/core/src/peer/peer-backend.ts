@@ -10,9 +10,9 @@ import { importUpdate } from "../documents/import-update.ts";
 import { ConflictCounts } from "../features/collections/conflict-counts.ts";
 import { LargeCollections } from "../features/collections/large-collections.ts";
 import { Listings } from "../features/collections/pull/listings.ts";
-import { SelectionWatches } from "../features/collections/pull/selection-watch.ts";
-import { BacklogPasses } from "../features/collections/pull/backlog-passes.ts";
+import { SelectionScans } from "../features/collections/pull/selection-scans.ts";
 import { ServedRecords } from "../features/collections/served-records.ts";
+import { UnreadableRecords } from "../features/collections/unreadable-records.ts";
 import { CursorCipher } from "../http/prefix-cursors.ts";
 import type { Sources } from "../http/route.ts";
 import { addressesToDial } from "../members/inviter.ts";
@@ -242,9 +242,9 @@ function createSources(running: PeerContext): Sources {
       counts: new ConflictCounts(services.features.conflicts, parts.store.caches),
       large: new LargeCollections(services.problems),
       served: new ServedRecords(parts.store),
+      unreadable: new UnreadableRecords(parts.store, services.problems),
       listings: new Listings(),
-      watches: new SelectionWatches(),
-      passes: new BacklogPasses(),
+      scans: new SelectionScans(),
       staleEdits: services.features.staleEdits,
       users: services.authentication?.users,
       assertMayDelete: services.bridge.assertMayDelete,

@@ -129,6 +129,11 @@ export class ChangeFeed {
     }
   }
 
+  /** The time of the last change that readers have met under the prefix. It is 0 after many changes elsewhere. */
+  lastArrivalMs(prefix: string): number {
+    return this.#pages.lastArrivalMs(prefix);
+  }
+
   changeOf(change: LoggedChange): Change {
     return changeOf(change, this.#store.listBoots());
   }

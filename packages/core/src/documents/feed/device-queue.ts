@@ -10,6 +10,8 @@
  * 4. The two kinds alternate. Within each, spaces take turns, then their prefixes, and then those prefixes' users.
  * 5. Node accepts one connection in each iteration of the event loop. While connections are arriving, as after a
  *    failover, turns therefore stand back, so that a writer or a health check does not wait long behind them.
+ * 6. Work that is done once for each change must keep pace with the writers, or it falls ever further behind an import.
+ *    In each iteration, it may take as long as the other work has.
  *
  * The number of open requests bounds the queue.
  */
@@ -23,6 +25,7 @@ import {
   LOAD_MEMORY_MS,
   LOAD_SHARE,
   LOAD_SPAN_MS,
+  PACE_MS_MAX,
   POLL_BURST_MS,
   POLL_FLOOR_SHARE,
   POLL_IDLE_SHARE,
@@ -58,6 +61,7 @@ export class DeviceQueue {
   #lastKind: TurnKind = "transfer";
   #running: { readonly kind: TurnKind; readonly beganMs: number } | undefined;
   #lastRound = { endedMs: 0, idleMs: 0 };
+  #paceEndsAtMs = 0;
   #loadedUntilMs = 0;
   /** The time that polls have taken since the span began. */
   #span = { beganMs: 0, pollMs: 0 };
@@ -79,13 +83,13 @@ export class DeviceQueue {
     return this.#waiting.poll.size + this.#waiting.transfer.size;
   }
 
-  /** Whether it is loaded, or more requests are waiting than one round serves. */
-  get isCrowded(): boolean {
-    return this.isLoaded || this.size > ROUND_TURNS_MAX;
-  }
-
   get hasWaiting(): boolean {
     return this.size > 0;
+  }
+
+  /** Until when the turns that keep pace with the writers may last in this iteration. */
+  get paceEndsAtMs(): number {
+    return this.#paceEndsAtMs;
   }
 
   noteConnection(): void {
@@ -121,6 +125,7 @@ export class DeviceQueue {
     const passedMs = Math.max(0, nowMs - this.#lastRound.endedMs);
     const idledMs = Math.max(0, this.#time.idleMs() - this.#lastRound.idleMs);
     const busyMs = Math.max(0, passedMs - idledMs);
+    this.#paceEndsAtMs = nowMs + Math.min(busyMs, PACE_MS_MAX);
     this.#creditPolls(idledMs * POLL_IDLE_SHARE + passedMs * POLL_FLOOR_SHARE);
     this.#allowanceMs = Math.min(ROUND_MS_MAX, this.#allowanceMs + busyMs * BUSY_SHARE);
     if (idledMs > 0 || busyMs < QUIET_ITERATION_MS) this.#allowanceMs = Math.max(this.#allowanceMs, TURN_MS);
@@ -156,7 +161,7 @@ export class DeviceQueue {
     if (this.#running === undefined) return;
     const { kind, beganMs } = this.#running;
     this.#running = undefined;
-    // A longer turn has met a garbage collection or lost the processor, for which later devices should not wait.
+    // A longer turn has kept pace, met a garbage collection or lost the processor, for which later devices should not wait.
     const usedMs = Math.min(this.#time.nowMs() - beganMs, ROUND_MS_MAX);
     this.#allowanceMs -= usedMs;
     // Transfers use time that would otherwise be idle, and must not take the polls' part of it.

@@ -7,11 +7,13 @@ export const SEEN_NAMES_MAX = 1_024;
 
 /** How long one request works before it queues again. Higher: a keystroke waits longer. */
 export const TURN_MS = 2;
-/** Under load, how long a request works before it queues, when it arrives or its time is up. */
+/** How long a request works before it queues, when it arrives or its time is up. */
 export const UNQUEUED_TURN_MS = 0.25;
 /** The most time and the most turns that devices get in one iteration of the event loop. */
 export const ROUND_MS_MAX = 5;
 export const ROUND_TURNS_MAX = 32;
+/** The most time in one iteration for the work that keeps pace with the writers. */
+export const PACE_MS_MAX = 100;
 /** An iteration of the event loop with less other work than this leaves its time to devices. */
 export const QUIET_ITERATION_MS = 0.1;
 /** The time that devices get for each millisecond of other work, so that a busy peer does not starve them. */
@@ -34,7 +36,7 @@ export const LOAD_MEMORY_MS = 30_000;
 export const ACCEPTING_MS_MAX = 50;
 /** The longest that the first request of a returning device waits before it is authenticated. It gets no heartbeat yet. */
 export const ARRIVAL_WAIT_MS_MAX = 2_000;
-/** Under load, how long a list's poll stays open while its documents are only edited. */
+/** Under load, how long after the last change of its prefix a list's poll stays open while documents are only edited. */
 export const LIST_GATHER_MS = 2_000;
 
 /** A device that waits this long for a turn is late. The status has a problem when devices are late for the second time span. */

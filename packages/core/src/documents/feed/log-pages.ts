@@ -2,7 +2,6 @@
  * Lists the rows of the log for the change feed. A page covers a fixed range of sequences, so that readers at different
  * positions share it, and each row is read from the store once. Pages have no content of documents.
  */
-import type { Incarnation } from "@yarrow/protocol";
 import { isReservedName } from "@yarrow/replica";
 import type { ArrivalRow, ArrivalSequence, Store } from "@yarrow/replica";
 import { Cache } from "../../base/caches/cache.ts";
@@ -30,8 +29,8 @@ export interface LogPage {
 export class LogPages {
   readonly #store: LogStore;
   readonly #pages: Cache<number, { readonly rows: FeedRow[]; through: ArrivalSequence }>;
-  /** The incarnations of the names in the latest rows, up to `#seenThrough`. */
-  readonly #seen = new Cache<string, Incarnation>({ sizeMax: SEEN_NAMES_MAX });
+  /** The last row of each name in the latest rows, up to `#seenThrough`. */
+  readonly #seen = new Cache<string, ArrivalRow>({ sizeMax: SEEN_NAMES_MAX });
   #seenThrough: ArrivalSequence = 0;
   #removals: number | undefined;
 
@@ -60,11 +59,19 @@ export class LogPages {
     return page;
   }
 
+  /** When the latest of the rows that it remembers arrived under the prefix, or 0. */
+  lastArrivalMs(prefix: string): number {
+    let lastMs = 0;
+    for (const [name, { arrivedMs }] of this.#seen.entries()) if (name.startsWith(prefix)) lastMs = arrivedMs;
+    return lastMs;
+  }
+
   #feedRowOf({ sequence, incarnation, arrivedMs, name }: ArrivalRow): FeedRow {
     const isNew = sequence > this.#seenThrough;
-    const isEdit = isNew && this.#seen.get(name) === incarnation;
-    if (isNew && !isEdit) this.#seen.set(name, incarnation);
+    const isEdit = isNew && this.#seen.peek(name)?.incarnation === incarnation;
+    const row = { sequence, incarnation, arrivedMs, name, isEdit };
+    if (isNew) this.#seen.set(name, row);
     if (isNew) this.#seenThrough = sequence;
-    return { sequence, incarnation, arrivedMs, name, isEdit };
+    return row;
   }
 }

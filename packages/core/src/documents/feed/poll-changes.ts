@@ -44,9 +44,10 @@ export async function* pollChanges(
   }
 }
 
-/** Waits for a document that is new or gone, for a limited time. */
+/** Waits for a document that is new or gone, until the last change of the prefix is two seconds old. */
 async function gatherEdits(feed: ChangeFeed, reader: FeedReader, poll: LongPoll): Promise<void> {
   const scout = { ...reader, skipsEdits: true };
   if (poll.isLate || (await poll.hasChange(feed, scout))) return;
-  await poll.until(feed.whenChanged(scout), whenElapsed(LIST_GATHER_MS));
+  const quietMs = Math.max(0, Date.now() - feed.lastArrivalMs(reader.prefix));
+  if (quietMs < LIST_GATHER_MS) await poll.until(feed.whenChanged(scout), whenElapsed(LIST_GATHER_MS - quietMs));
 }

@@ -1,6 +1,6 @@
 /**
  * Divides the work of one request into turns of the queue of devices. A request also runs when it arrives and when an
- * event wakes it. The queue cannot limit the number of those turns, so under load they are short.
+ * event wakes it. The queue cannot limit the number of those turns, so they are short.
  */
 import { firstOf, whenAborted } from "../../base/concurrency/waits.ts";
 import type { Wait } from "../../base/concurrency/waits.ts";
@@ -13,10 +13,10 @@ import type { Asker, WaitingDevices } from "./waiting-devices.ts";
 export class Turns {
   readonly #devices: WaitingDevices;
   readonly #asker: Asker;
-  readonly #signal: AbortSignal;
-  #endsAtMs = performance.now() + unqueuedMs();
+  readonly #signal: AbortSignal | undefined;
+  #endsAtMs = performance.now() + UNQUEUED_TURN_MS;
 
-  constructor(devices: WaitingDevices, asker: Asker, signal: AbortSignal) {
+  constructor(devices: WaitingDevices, asker: Asker, signal?: AbortSignal) {
     this.#devices = devices;
     this.#asker = asker;
     this.#signal = signal;
@@ -36,7 +36,8 @@ export class Turns {
         wake();
       });
     await this.after(whenGiven, ...others);
-    if (isGiven) this.#endsAtMs = performance.now() + TURN_MS;
+    if (!isGiven) return;
+    this.#endsAtMs = Math.max(performance.now() + TURN_MS, this.#asker.keepsPace ? deviceQueue().paceEndsAtMs : 0);
   }
 
   /** Call it between the steps of long work. It waits only if the turn is over. */
@@ -47,11 +48,7 @@ export class Turns {
   /** Waits for the first of the events, which begins a turn. Rejects with the signal's reason. */
   async after(...events: readonly Wait[]): Promise<void> {
     await firstOf(...events, whenAborted(this.#signal));
-    this.#signal.throwIfAborted();
-    this.#endsAtMs = performance.now() + unqueuedMs();
+    this.#signal?.throwIfAborted();
+    this.#endsAtMs = performance.now() + UNQUEUED_TURN_MS;
   }
-}
-
-function unqueuedMs(): number {
-  return deviceQueue().isCrowded ? UNQUEUED_TURN_MS : TURN_MS;
 }

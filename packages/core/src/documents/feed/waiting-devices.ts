@@ -13,6 +13,8 @@ export interface Asker {
   readonly user: string | undefined;
   /** It works for several requests, and is not counted as a device itself. */
   readonly isShared?: true;
+  /** Its work is done once for each change, so its turns grow with the time that writers take. */
+  readonly keepsPace?: true;
 }
 
 const LATE = `devices have been waiting ${LATE_TURN_MS / 1_000} s or longer for their changes, for over ${LATE_LASTING_MS / 1_000} s`;
@@ -31,7 +33,7 @@ export class WaitingDevices {
 
   whenTurn(kind: TurnKind, { prefix, user, isShared }: Asker): Wait {
     return (wake) => {
-      const endWait = isShared ? undefined : this.beginWait();
+      const endWait = isShared ? undefined : this.#beginWait();
       const beganMs = this.#nowMs();
       const cancel = deviceQueue().whenTurn(kind, [this, prefix, user])(wake);
       return () => {
@@ -42,17 +44,21 @@ export class WaitingDevices {
     };
   }
 
-  /** Counts a device as waiting, until the result is called. */
-  beginWait(): () => void {
-    const counters = this.#counters;
-    counters.devicesWaiting = (counters.devicesWaiting ?? 0) + 1;
-    return () => void counters.devicesWaiting!--;
+  /** Counts a device as waiting until the work that it shares with others has ended. */
+  counting<T>(work: Promise<T>): Promise<T> {
+    return work.finally(this.#beginWait());
   }
 
   /** Work for devices can be late although each of its turns comes soon. Call the result between its steps. */
   timeWork(): () => void {
     const beganMs = this.#nowMs();
     return () => this.#noteLateness(this.#nowMs() - beganMs);
+  }
+
+  #beginWait(): () => void {
+    const counters = this.#counters;
+    counters.devicesWaiting = (counters.devicesWaiting ?? 0) + 1;
+    return () => void counters.devicesWaiting!--;
   }
 
   #noteDelay(delayMs: number): void {

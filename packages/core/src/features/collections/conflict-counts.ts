@@ -63,12 +63,17 @@ export class ConflictCounts {
     };
   }
 
-  /** Calls `wake` when the counts differ from those with the tag `known`. Returns the function that stops watching. */
-  watch(known: string, prefix: string, viewer: Viewer, wake: () => void): () => void {
-    const { counts, tag } = this.#count(scopeOf(prefix, viewer), prefix, viewer);
-    if (tag !== known) wake();
+  /**
+   * Calls `wake` when the count of a name that the device `holds` differs from the one under the tag `known`, or that tag is
+   * forgotten. Returns the function that stops watching.
+   */
+  watch(known: string, prefix: string, viewer: Viewer, holds: (name: string) => boolean, wake: () => void): () => void {
+    const changes = this.changesSince(known, prefix, viewer);
+    if (changes?.all || changes?.counts.some(({ name }) => holds(name))) wake();
+    const { counts } = this.#count(scopeOf(prefix, viewer), prefix, viewer);
     const watcher = (name: string): void => {
-      if (name.startsWith(prefix) && this.#conflicts.countFor(name, viewer) !== (counts.get(name) ?? 0)) wake();
+      if (!name.startsWith(prefix) || !holds(name)) return;
+      if (this.#conflicts.countFor(name, viewer) !== (counts.get(name) ?? 0)) wake();
     };
     this.#watchers.add(watcher);
     return () => void this.#watchers.delete(watcher);

@@ -10,10 +10,8 @@ import type { StaleEditsPort } from "../../sessions/hand-over.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import type { ConflictCounts } from "./conflict-counts.ts";
 import type { LargeCollections } from "./large-collections.ts";
-import type { Listings } from "./pull/listings.ts";
-import type { SelectionWatches } from "./pull/selection-watch.ts";
-import type { BacklogPasses } from "./pull/backlog-passes.ts";
 import type { ServedRecords } from "./served-records.ts";
+import type { UnreadableRecords } from "./unreadable-records.ts";
 
 export interface CollectionParts {
   readonly store: SqliteStore;
@@ -23,9 +21,7 @@ export interface CollectionParts {
   readonly counts: ConflictCounts;
   readonly large: LargeCollections;
   readonly served: ServedRecords;
-  readonly listings: Listings;
-  readonly watches: SelectionWatches;
-  readonly passes: BacklogPasses;
+  readonly unreadable: UnreadableRecords;
   readonly reader: DocumentReader;
   readonly writer: Writer;
   readonly conflicts: PeerConflicts;

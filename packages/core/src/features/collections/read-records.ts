@@ -5,9 +5,8 @@ import type { Known, PeerRecord } from "@yarrow/client/wire";
 import { encodeCopy, encodeDeleteSet } from "@yarrow/replica";
 import type { DocumentRow } from "@yarrow/replica";
 import { encodeSmallCopy } from "@yarrow/replica/content";
-import { messageOf } from "../../base/errors/error-message.ts";
 import type { LogLine } from "../../base/monitoring/log.ts";
-import { lostError, readDocument, readSmall, storedBytes } from "../../documents/reader.ts";
+import { lostError, readDocument, readSmall, storedBytes, unlessDamaged } from "../../documents/reader.ts";
 import type { LivingDocument } from "../../documents/reader.ts";
 import { covers, differenceFrom, extentOf, extentOfKnown, rememberServed, toBase64 } from "./known-states.ts";
 import type { Extent } from "./known-states.ts";
@@ -23,17 +22,16 @@ export interface ReadingOptions {
   readonly log: (line: LogLine) => void;
   /** Called between the batches. */
   readonly pause: () => Promise<void>;
+  /** Takes the error of a failed read, which otherwise ends all reading. */
+  readonly onFailure?: (name: string, error: unknown) => void;
 }
 
-/**
- * Yields the present state of the names in batches, at least one. A document that cannot be read must not stop the
- * others, so it is logged and left out. Its repair is a change, and so reaches the device.
- */
+/** Yields the present state of the names in batches, at least one. `unreadable-records.ts` says which are left out. */
 export async function* readRecords(
   parts: CollectionParts,
   names: Iterable<string>,
   shortening: Shortening,
-  { log, pause }: ReadingOptions,
+  { log, pause, onFailure }: ReadingOptions,
 ): AsyncGenerator<PeerRecord[]> {
   let batch: PeerRecord[] = [];
   let bytes = 0;
@@ -45,14 +43,14 @@ export async function* readRecords(
       await pause();
     }
     try {
-      const read = (): Promise<PeerRecord | undefined> => readRecord(parts, name, shortening);
+      const read = (): Promise<PeerRecord | undefined> => readRecord(parts, name, shortening, log);
       const record = await parts.served.get(name, formOf(name, shortening), read, contentLength);
       if (record === undefined) continue;
       batch.push(record);
       bytes += contentLength(record);
     } catch (error) {
-      const message = "left a document out of a collection, because it cannot be read";
-      log({ level: "warn", message, fields: { name, error: messageOf(error) } });
+      if (onFailure === undefined) throw error;
+      onFailure(name, error);
     }
   }
   yield batch;
@@ -73,12 +71,12 @@ async function readRecord(
   parts: CollectionParts,
   name: string,
   shortening: Shortening,
+  log: ReadingOptions["log"],
 ): Promise<PeerRecord | undefined> {
   await parts.synced();
   const known = shortening === "announce" ? undefined : extentOfKnown(parts.store.caches, name, shortening?.get(name));
-  return (
-    readAtOnce(parts, parts.store.readDocument(name), shortening, known) ?? readInFull(parts, name, shortening, known)
-  );
+  const record = readAtOnce(parts, parts.store.readDocument(name), shortening, known);
+  return record ?? parts.unreadable.attempt(name, "state", log, () => readInFull(parts, name, shortening, known));
 }
 
 /** Undefined if the record must be read in full. */
@@ -89,7 +87,10 @@ function readAtOnce(
   known: Extent | undefined,
 ): PeerRecord | undefined {
   if (row === undefined) return undefined;
-  const short = shortening === "announce" ? announceLarge(parts, row) : known && readPlainEdits(parts, row.name, known);
+  const short =
+    shortening === "announce"
+      ? announceLarge(parts, row)
+      : known && unlessDamaged(() => readPlainEdits(parts, row.name, known));
   if (short !== undefined) return short;
   const update = readSmall(parts.store, row, RECORD_DIRECT_BYTES_MAX);
   return update && withState(parts, row, encodeSmallCopy(update), shortening, known);

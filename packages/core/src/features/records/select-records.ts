@@ -52,7 +52,7 @@ export async function selectNames(
       await pacing.pause();
       const page = JSON.parse(text) as Page<unknown>;
       names.push(...page.records.map(({ name }) => name));
-      // A record that is only too large must fail the selection, and not be missing from it.
+      // A failed read may pass, so it must fail the selection, and not leave a record out of it.
       names.push(...(await filterNames(parts, selection, page.unreadable ?? [], pacing)));
       after = page.next;
     } catch (error) {

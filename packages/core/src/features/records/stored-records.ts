@@ -5,7 +5,7 @@ import type { DocumentRow, Store } from "@yarrow/replica";
 import { loadVisible } from "@yarrow/replica/content";
 import type { JsonRecord } from "../../api/records.ts";
 import type { Show } from "../../documents/document-detail.ts";
-import { readSmall } from "../../documents/reader.ts";
+import { DamageError, LostError, readSmall } from "../../documents/reader.ts";
 import { NO_DATA, recordJson, sortedJson } from "../../documents/record-json.ts";
 
 /** Returns undefined if the document is large or damaged. */
@@ -22,8 +22,8 @@ export function readSmallValue(store: Store, row: DocumentRow): string | undefin
 
 /**
  * Resolves to undefined if the document has just been deleted, or is damaged. A caller that passes `unreadable` gets the
- * names of damaged and of too large records there. For any other, a record that is too large is an error, because a
- * device would take its absence for a removal.
+ * names of damaged and of too large records there, and of those whose job has failed. For any other caller, only damage
+ * is no error, because it would take the record for a missing one.
  */
 export async function readInWorker(show: Show, name: string, unreadable?: string[]): Promise<string | undefined> {
   try {
@@ -31,8 +31,9 @@ export async function readInWorker(show: Show, name: string, unreadable?: string
     return document?.state === "alive" ? document.record : undefined;
   } catch (error) {
     const code = error instanceof YarrowError ? error.code : undefined;
-    const isListed = code === "YARROW_DOCUMENT_TOO_LARGE" && unreadable !== undefined;
-    if (code !== "YARROW_DOCUMENT_QUARANTINED" && !isListed) throw error;
+    const isUnreadable = code === "YARROW_DOCUMENT_TOO_LARGE" || code === "YARROW_DOCUMENT_QUARANTINED";
+    const isDamaged = error instanceof DamageError || error instanceof LostError;
+    if (!isDamaged && !(isUnreadable && unreadable !== undefined)) throw error;
     unreadable?.push(name);
     return undefined;
   }

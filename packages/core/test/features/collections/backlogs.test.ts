@@ -6,6 +6,7 @@ import { afterEach, expect, it, vi } from "vitest";
 import { performance } from "../../../src/base/time/performance.ts";
 import { Turns } from "../../../src/documents/feed/turns.ts";
 import { Selection } from "../../../src/features/collections/pull/selection.ts";
+import { ServedRecords } from "../../../src/features/collections/served-records.ts";
 import { list, namesOf, numbered, recordsOf } from "../records/requests.ts";
 import { until } from "../../peers.ts";
 import { startWithDevices, stopQueue } from "./devices.ts";
@@ -14,7 +15,7 @@ const held = encodeNameFilter([]);
 
 afterEach(() => vi.restoreAllMocks());
 
-/** A poll examines one row by itself, and then waits until the test opens the queue. */
+/** A poll waits for its backlog until the test opens the queue. */
 async function startBehind(rows) {
   const started = await startWithDevices();
   const since = await started.now();
@@ -34,8 +35,45 @@ it.each([0, 60_000])("[DEV3] selections share their backlog, and what follows it
   open();
   const answers = await Promise.all(devices.map(({ answer }) => answer));
   expect(answers.map(({ names }) => names)).toEqual(wanted.map(({ name }) => [name]));
-  // Each has examined the first row and its own record.
-  expect(examine).toHaveBeenCalledTimes(2 * 40);
+  // Each has been told only its own record.
+  expect(examine).toHaveBeenCalledTimes(40);
+});
+
+it("[DEV3] selections at different cursors come to share one scan", async () => {
+  const { peer, pull, now } = await startWithDevices();
+  const cursors = [];
+  for (let part = 0; part < 8; part++) {
+    cursors.unshift(await now());
+    await peer.writeRecords(numbered(`a/${part}/`, 10));
+  }
+  await peer.writeRecords(numbered("a/import/", 400));
+  vi.spyOn(Turns.prototype, "isOver", "get").mockReturnValue(true);
+  const { open } = stopQueue();
+  const devices = [];
+  // Each is behind all earlier ones, and so starts a scan.
+  for (const since of cursors) {
+    devices.push(pull({ since, where: { n: 399 }, held }));
+    await until(() => peer.counters().devicesWaiting === devices.length);
+  }
+  const lookups = vi.spyOn(ServedRecords.prototype, "get");
+  open();
+  for (const { answer } of devices) expect((await answer).names).toEqual(["a/import/0399"]);
+  expect(lookups.mock.calls.length).toBeLessThan(2 * 480);
+});
+
+it("[DEV3] a selection with an old cursor holds up no other", async () => {
+  const { peer, pull, now } = await startWithDevices();
+  const old = await now();
+  await peer.writeRecords(numbered("a/", 600));
+  const recent = await now();
+  await peer.writeRecords(recordsOf({ "a/new": { n: -1 } }));
+  const { get } = ServedRecords.prototype;
+  const reads = vi.spyOn(ServedRecords.prototype, "get").mockImplementation(function (name, ...rest) {
+    return name === "a/0000" ? new Promise(() => {}) : get.call(this, name, ...rest);
+  });
+  pull({ since: old, where: { n: -1 }, held });
+  await until(() => reads.mock.calls.length > 0);
+  expect((await pull({ since: recent, where: { n: -1 }, held }).answer).names).toEqual(["a/new"]);
 });
 
 it("[DEV2] a poll whose time ends in its backlog skips nothing, and does not claim to be complete", async () => {

@@ -1,6 +1,6 @@
 /** How comparisons are admitted, shared and ended. */
 import { RECORDS_MAX } from "@yarrow/client/wire";
-import { describe, expect, it, vi } from "vitest";
+import { afterEach, describe, expect, it, vi } from "vitest";
 import { Listings } from "../../../src/features/collections/pull/listings.ts";
 import { SharedRuns } from "../../../src/features/collections/pull/shared-runs.ts";
 import { Queries } from "../../../src/features/query/queries.ts";
@@ -10,6 +10,8 @@ import { SqliteStore } from "../../../src/store/sqlite-store.ts";
 import { until } from "../../peers.ts";
 import { numbered, recordsOf } from "../records/requests.ts";
 import { startWithDevices, stopQueue } from "./devices.ts";
+
+afterEach(() => vi.restoreAllMocks());
 
 it.each([
   [{}, { kind: "compare", digests: "", hasWhere: false, announces: false }],
@@ -121,6 +123,25 @@ it("[DEV5] slow selections hold up no other user or prefix, and never fill the q
   expect(running).toBe(QUERIES_WAITING_MAX / 2);
   finish();
   for (const { answer } of devices) expect(await answer).toMatchObject({ status: 200, total: 0 });
+});
+
+it("[DEV5] a selection does not wait for the other selections of a user who has asked for it first", async () => {
+  const { pull } = await startWithDevices();
+  const { promise: slow, resolve: finish } = Promise.withResolvers();
+  const find = vi.spyOn(Queries.prototype, "find").mockImplementation(async ({ conditions }) => {
+    if (conditions[0].path === "slow") await slow;
+    return Buffer.from('{"records":[],"next":null}');
+  });
+  for (const n of [1, 2]) pull({ where: { slow: n } }, { user: "bob" });
+  await until(() => find.mock.calls.length === 2);
+  const joined = vi.spyOn(Listings.prototype, "next");
+  const tills = Array.from({ length: 10 }, () => pull({ where: { urgent: true } }, { user: "bob" }));
+  await until(() => joined.mock.calls.length === tills.length);
+  expect((await pull({ where: { urgent: true } }).answer).total).toBe(0);
+  finish();
+  for (const { answer } of tills) expect((await answer).total).toBe(0);
+  // Bob's equal requests have shared one query.
+  expect(find).toHaveBeenCalledTimes(4);
 });
 
 it("[DEV5] [COL4] a prefix that is too large is refused after a heartbeat too, and for an old client at its next attempt", async () => {

@@ -1,8 +1,10 @@
 /** What one change costs among many waiting polls, and how polls wait for their turn. */
 import { NameFilter, encodeNameFilter } from "@yarrow/client/wire";
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import * as Y from "yjs";
 import { readCacheUsage } from "../../../src/base/caches/cache-accounts.ts";
 import { ChangeFeed } from "../../../src/documents/feed/change-feed.ts";
+import { LIST_GATHER_MS } from "../../../src/documents/feed/feed-limits.ts";
 import { Selection } from "../../../src/features/collections/pull/selection.ts";
 import { SelectionSet } from "../../../src/features/collections/pull/selection-set.ts";
 import { CursorCipher } from "../../../src/http/prefix-cursors.ts";
@@ -112,15 +114,40 @@ describe("a waiting selection", () => {
     for (const { answer } of devices) expect(await answer).toMatchObject({ records: [], outside: ["a/job"] });
   });
 
-  it("[DEV4] that asks for ends hears of a deletion outside it", async () => {
+  it("[DEV4] that asks for ends hears of a deletion outside it, but is not woken by it", async () => {
     const { peer, pull, now } = await startWithDevices();
     await peer.writeRecords(recordsOf({ "a/job": { crew: "other" } }));
-    const since = await now();
+    const body = { since: await now(), where: { crew: "mine" }, held: holding(), ends: true };
     const waiting = watchPolls();
-    const device = pull({ since, where: { crew: "mine" }, held: holding(), ends: true });
+    const device = pull(body);
     await waiting({ selections: 1 });
     await peer.delete("a/job");
-    expect((await device.answer).ended).toEqual([{ name: "a/job", incarnation: 2 }]);
+    const ended = [{ name: "a/job", incarnation: 2 }];
+    // This poll does not wait, and gets the end from the same scan.
+    expect((await pull(body, { waitMs: 0 }).answer).ended).toEqual(ended);
+    await peer.writeRecords(recordsOf({ "a/new": { crew: "mine" } }));
+    expect(await device.answer).toMatchObject({ names: ["a/new"], ended });
+  });
+
+  it.each(["during", "before"])("[DEV3] wakes for a conflict %s its poll only if it has the record", async (when) => {
+    const { peer, pull } = await startWithDevices();
+    await peer.writeRecords(recordsOf({ "a/job": { crew: "other" } }));
+    const { cursor, conflicts } = await pull({ where: { crew: "mine" } }).answer;
+    const poll = (since, held) => pull({ since: [since], where: { crew: "mine" }, held, conflicts: conflicts.tag });
+    const waiting = watchPolls();
+    const early = when === "during" ? poll(cursor, holding()) : undefined;
+    await waiting({ selections: early ? 1 : 0 });
+    for (const note of ["one", "two"]) {
+      const doc = new Y.Doc();
+      doc.getMap("data").set("note", note);
+      await peer.importUpdate("a/job", Y.encodeStateAsUpdate(doc));
+    }
+    expect(await peer.conflicts({ name: "a/job" })).toHaveLength(1);
+    const later = (await pull({ where: { crew: "mine" } }).answer).cursor;
+    const stranger = early ?? poll(later, holding());
+    expect((await poll(later, holding("a/job")).answer).conflicts.counts).toEqual([{ name: "a/job", count: 1 }]);
+    await peer.writeRecords(recordsOf({ "a/new": { crew: "mine" } }));
+    expect((await stranger.answer).names).toEqual(["a/new"]);
   });
 
   it("[DEV4] that throws fails only its own device", async () => {
@@ -238,4 +265,28 @@ it.each([
   await peer.writeRecords(recordsOf({ "a/new": { n: 1 } }));
   await device.answer;
   expect(device.lines.slice(0, -1).map(({ name }) => name)).toEqual(names);
+});
+
+it("[DEV2] a list whose own prefix has been quiet does not gather edits, even under load", async () => {
+  const { peer, list, now } = await startWithDevices();
+  const [first] = await now();
+  await peer.writeRecords(recordsOf({ "a/page": { n: 0 } }));
+  const { cursor: since } = await list({ since: first }).answer;
+  vi.setSystemTime(Date.now() + LIST_GATHER_MS);
+  onTestFinished(() => void vi.useRealTimers());
+  await peer.writeRecords(recordsOf({ "b/page": { n: 0 } }));
+  stopQueue({ isLoaded: true }).open();
+  const waits = vi.spyOn(ChangeFeed.prototype, "whenChanged");
+  list({ since });
+  await until(() => waits.mock.calls.length > 0);
+  expect(waits.mock.calls[0][0].skipsEdits).toBeUndefined();
+});
+
+it("[DEV3] almost no other name passes the filter of a small list", () => {
+  let hits = 0;
+  for (let device = 0; device < 100; device++) {
+    const filter = new NameFilter(holding(...Array.from({ length: 20 }, (_, n) => `jobs/${device + 100 * n}`)));
+    for (let n = 2_000; n < 3_000; n++) if (filter.has(`jobs/${n}`)) hits++;
+  }
+  expect(hits).toBeLessThan(10);
 });

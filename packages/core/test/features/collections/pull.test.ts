@@ -4,7 +4,7 @@ import * as Y from "yjs";
 import { LongPoll } from "../../../src/documents/feed/long-poll.ts";
 import { SelectionSet } from "../../../src/features/collections/pull/selection-set.ts";
 import { SqliteStore } from "../../../src/store/sqlite-store.ts";
-import { startPeer, temporaryFolder } from "../../peers.ts";
+import { startPeer, temporaryFolder, until } from "../../peers.ts";
 import { ask } from "../../spaces/hosts.ts";
 import { namesOf, numbered, recordsOf } from "../records/requests.ts";
 
@@ -72,11 +72,13 @@ it("[COL29] does not call a record outside that has entered the selection while 
   const peer = await startPeer({ data });
   const since = [(await pull(data, {})).cursor];
   await peer.writeRecords(numbered("a/", 2));
-  const { until } = LongPoll.prototype;
+  const { turn } = LongPoll.prototype;
   onTestFinished(() => void vi.restoreAllMocks());
-  vi.spyOn(LongPoll.prototype, "until").mockImplementationOnce(async function (...events) {
+  vi.spyOn(LongPoll.prototype, "turn").mockImplementationOnce(async function () {
+    const examine = vi.spyOn(SelectionSet.prototype, "examine");
     await peer.writeRecords(recordsOf({ "a/0001": { n: 7 } }));
-    return until.apply(this, events);
+    await until(() => examine.mock.calls.length > 0);
+    return turn.call(this);
   });
   expect(await pull(data, { since, where: { n: 7 } })).toMatchObject({
     records: [{ name: "a/0001" }],

@@ -5,13 +5,16 @@ import type { ArrivalSequence } from "@yarrow/replica";
 import type { ChangeFeed, FeedReader } from "../../../documents/feed/change-feed.ts";
 import type { PullContext } from "./pull-request.ts";
 
-export interface ChangedNames {
-  /** The first and the last row of each name, in the order of the first. */
-  readonly names: ReadonlyMap<string, { readonly first: ArrivalSequence; readonly last: ArrivalSequence }>;
+interface ChangedNames {
+  /**
+   * The last row of each name, in the order of those rows. A cursor may pass the earlier rows of a name, because the last
+   * one brings their changes too.
+   */
+  readonly names: ReadonlyMap<string, ArrivalSequence>;
   /** The reader's position after them. */
   readonly end: ArrivalSequence;
-  /** `full` after the most changes of one poll, and `late` if `mayContinue` has refused. */
-  readonly stop: "end-of-log" | "full" | "late";
+  /** Whether it has stopped after the most changes of one poll. */
+  readonly isFull: boolean;
 }
 
 /** It does not move the reader. It ends with the page that reaches the limit. */
@@ -20,20 +23,21 @@ export async function changedNames(
   reader: FeedReader,
   mayContinue: () => Promise<boolean>,
 ): Promise<ChangedNames> {
-  const names = new Map<string, { first: ArrivalSequence; last: ArrivalSequence }>();
+  const names = new Map<string, ArrivalSequence>();
   const scout = { ...reader };
   let count = 0;
   do {
     await feed.synced();
     const { rows, end, isLast } = feed.nextPage(scout);
-    for (const { name, sequence } of rows)
-      names.set(name, { first: names.get(name)?.first ?? sequence, last: sequence });
+    for (const { name, sequence } of rows) {
+      names.delete(name);
+      names.set(name, sequence);
+    }
     scout.after = end;
     count += rows.length;
-    if (count >= PULL_CHANGES) return { names, end, stop: "full" };
-    if (isLast) return { names, end, stop: "end-of-log" };
-  } while (await mayContinue());
-  return { names, end: scout.after, stop: "late" };
+    if (isLast) break;
+  } while (count < PULL_CHANGES && (await mayContinue()));
+  return { names, end: scout.after, isFull: count >= PULL_CHANGES };
 }
 
 /** A reader at the first of the cursors that this peer has issued, and that one's position in the list. */

@@ -6,7 +6,7 @@ import { listRows } from "../list-rows.ts";
 import { digestOf } from "../record-digest.ts";
 import { refillOffer } from "../refill.ts";
 import { untilSettled, withHeartbeat } from "./heartbeat.ts";
-import type { Listing } from "./listings.ts";
+import type { Listing, Listings } from "./listings.ts";
 import type { Compare, PullContext } from "./pull-request.ts";
 import { recordsFor } from "./send-records.ts";
 
@@ -22,11 +22,11 @@ export class TooManyRecordsError extends Error {
 /** The digests that are compared between two looks at the clock. */
 const DIGESTS_PER_STEP = 2_000;
 
-export async function* compare(context: PullContext, request: Compare): AsyncGenerator<PullLine> {
+export async function* compare(context: PullContext, listings: Listings, request: Compare): AsyncGenerator<PullLine> {
   const { collections, prefix, caller } = context;
   const { conditions, hasWhere } = request;
   if (!hasWhere && collections.large.takeRefusal(prefix, caller.user)) throw new TooManyRecordsError(prefix);
-  const waiting = untilSettled(collections.listings.next(context, request));
+  const waiting = untilSettled(listings.next(context, request));
   let hasBegun = false;
   let next = await waiting.next();
   for (; next.done !== true; next = await waiting.next()) {

@@ -12,8 +12,8 @@ export async function* checkRemembered(context: PullContext, { names }: Remember
 /** After too many changes, it is cheaper for the device to list its names, as it does when its cursor is lost. */
 export async function* listEnds(context: PullContext, { since }: Ends): AsyncGenerator<PullLine> {
   const { reader } = resume(context, since);
-  const { names, stop } = await changedNames(context.feed, reader, () => context.turns.pause().then(() => true));
-  if (stop === "full") throw cursorLost();
+  const { names, isFull } = await changedNames(context.feed, reader, () => context.turns.pause().then(() => true));
+  if (isFull) throw cursorLost();
   yield { records: [], ended: await endedAmong(context, [...names.keys()]), cursor: "" };
 }
 

@@ -11,7 +11,9 @@ import { selectNames } from "../../records/select-records.ts";
 import { listRows, readRows } from "../list-rows.ts";
 import { digestOf } from "../record-digest.ts";
 import type { Compare, PullContext } from "./pull-request.ts";
+import { showReadable } from "./record-values.ts";
 import { SharedRuns } from "./shared-runs.ts";
+import type { Work } from "./shared-runs.ts";
 
 export interface Listing {
   /** Taken first, so that the feed repeats every change that happens during the comparison. */
@@ -40,40 +42,47 @@ export class Listings {
   readonly #ofUser = new KeyedSlots<string>(SELECTION_QUERIES_MAX.ofUser);
 
   /** The listing begins after this call, so it has every write that was acknowledged before. */
-  async next(context: PullContext, request: Compare): Promise<Listing> {
-    const { prefix, caller, devices } = context;
+  next(context: PullContext, request: Compare): Promise<Listing> {
+    const { prefix, caller, devices, signal } = context;
+    const { user } = caller;
     const key = JSON.stringify([prefix, request.conditions, request.hasWhere]);
-    const endWait = devices.beginWait();
-    try {
-      return await this.#runs.join(key, context.signal, async (begin, signal) => {
-        const turns = new Turns(devices, { prefix, user: caller.user, isShared: true }, signal);
-        await turns.next("transfer");
-        await context.collections.synced();
+    if (user === undefined || request.conditions.length === 0)
+      return devices.counting(this.#share(key, context, request));
+    // The user's slot comes first, so that no other user joins a run that waits for it. Equal requests share the slot.
+    const inSlot: Work<Listing> = (begin, unwanted) =>
+      this.#ofUser.run(user, unwanted, () => {
         begin();
-        const shared = { ...context, signal, turns };
-        return request.conditions.length > 0 ? this.#select(shared, request) : listPrefix(shared, request);
+        return this.#share(key, { ...context, signal: unwanted }, request);
       });
-    } finally {
-      endWait();
-    }
+    return devices.counting(this.#runs.join(key + JSON.stringify(user), signal, inSlot));
+  }
+
+  #share(key: string, context: PullContext, request: Compare): Promise<Listing> {
+    const { collections, prefix, devices } = context;
+    return this.#runs.join(key, context.signal, async (begin, signal) => {
+      // It takes turns as a user of its own.
+      const turns = new Turns(devices, { prefix, user: key, isShared: true }, signal);
+      await turns.next("transfer");
+      await collections.synced();
+      begin();
+      const shared = { ...context, signal, turns };
+      return request.conditions.length > 0 ? this.#select(shared, request) : listPrefix(shared, request);
+    });
   }
 
   async #select(context: PullContext, { conditions }: Compare): Promise<Listing> {
     const { collections, records, feed, prefix, caller, signal, turns } = context;
     const cursor = feed.cursor();
-    const selected = await selectNames(records, { prefix, conditions, user: caller.user, signal }, RECORDS_MAX, {
+    // A device that has a record which is left out finds its digest unmatched, and asks for it by name.
+    const parts = { ...records, show: showReadable(context) };
+    const selected = await selectNames(parts, { prefix, conditions, user: caller.user, signal }, RECORDS_MAX, {
       pause: () => turns.next("transfer"),
-      admit: (query) => this.#admit(context, query),
+      admit: (query) => this.#ofPrefix.run(prefix, signal, () => this.#total.run(undefined, signal, query)),
     });
     const listing = { cursor, living: selected.length, names: [], digests: [], isCut: false };
     if (listing.living > RECORDS_MAX) return listing;
     for await (const rows of readRows(collections, selected, turns)) add(listing, servedOf(context, rows));
     return listing;
-  }
-
-  #admit<T>({ prefix, caller: { user }, signal }: PullContext, query: () => Promise<T>): Promise<T> {
-    const run = (): Promise<T> => this.#ofPrefix.run(prefix, signal, () => this.#total.run(undefined, signal, query));
-    return user === undefined ? run() : this.#ofUser.run(user, signal, run);
   }
 }
 

@@ -6,10 +6,20 @@ import { compare } from "./compare.ts";
 import { checkRemembered, listEnds } from "./ended-names.ts";
 import { follow } from "./follow.ts";
 import { withHeartbeat } from "./heartbeat.ts";
+import type { Listings } from "./listings.ts";
 import type { Copies, Pull, PullContext, Wanted } from "./pull-request.ts";
+import type { SelectionScans } from "./selection-scans.ts";
 import { recordsFor } from "./send-records.ts";
 
-export async function* pull(context: PullContext, request: Pull): AsyncGenerator<PullLine & { fates?: CopyFates }> {
+/** The work that the requests of one space share. */
+export interface SharedPulls {
+  readonly listings: Listings;
+  readonly scans: SelectionScans;
+}
+
+type Context = PullContext & { readonly collections: SharedPulls };
+
+export async function* pull(context: Context, request: Pull): AsyncGenerator<PullLine & { fates?: CopyFates }> {
   const { store, replica, clock, synced } = context.collections;
   if (request.kind === "copies") {
     yield { records: [], fates: await checkCopies(context, request), cluster: clusterTag(store) };
@@ -23,12 +33,13 @@ export async function* pull(context: PullContext, request: Pull): AsyncGenerator
   for await (const line of linesOf(context, request)) yield { completeMs, ...line, cluster, follower };
 }
 
-function linesOf(context: PullContext, request: Exclude<Pull, Copies>): AsyncGenerator<PullLine> {
+function linesOf(context: Context, request: Exclude<Pull, Copies>): AsyncGenerator<PullLine> {
+  const { listings, scans } = context.collections;
   switch (request.kind) {
     case "compare":
-      return compare(context, request);
+      return compare(context, listings, request);
     case "follow":
-      return follow(context, request);
+      return follow(context, scans, request);
     case "wanted":
       return withHeartbeat(readWanted(context, request));
     case "remembered":

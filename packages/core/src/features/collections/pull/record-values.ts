@@ -2,6 +2,7 @@
 import { probesOf } from "@yarrow/client/wire";
 import { isAlive } from "@yarrow/protocol";
 import type { ArrivalSequence } from "@yarrow/replica";
+import type { Show } from "../../../documents/document-detail.ts";
 import { readInWorker, readSmallValue } from "../../records/stored-records.ts";
 import type { PullContext } from "./pull-request.ts";
 
@@ -12,18 +13,19 @@ export interface RecordValue {
   readonly probes: readonly number[];
   /** 0 if the name was never written. */
   readonly incarnation: number;
-  /** The root `data`. Undefined if the record is deleted or damaged, and then it matches no selection. */
+  /** The root `data`. Undefined if the record is deleted or unread. */
   readonly value: unknown;
+  /** The record exists, but is damaged or too large. */
+  readonly isUnread: boolean;
   /** An estimate of the value's memory. */
   readonly bytes: number;
 }
 
-export type ValueParts = Pick<PullContext, "collections" | "records">;
+type ValueParts = Pick<PullContext, "collections" | "records" | "log">;
 
 /** The memory of a parsed value, for each character of its JSON. */
 const BYTES_PER_CHARACTER = 4;
 
-/** Errors: YARROW_DOCUMENT_TOO_LARGE. */
 export function valueOf(parts: ValueParts, name: string): RecordValue | Promise<RecordValue> {
   return parts.collections.served.get(
     name,
@@ -33,13 +35,21 @@ export function valueOf(parts: ValueParts, name: string): RecordValue | Promise<
   );
 }
 
-async function readValue({ records: { store, show, synced } }: ValueParts, name: string): Promise<RecordValue> {
+/** A `show` that takes a record which is left out for absent. */
+export function showReadable({ collections, records, log }: ValueParts): Show {
+  return (name, wanted) => collections.unreadable.attempt(name, "value", log, () => records.show(name, wanted));
+}
+
+async function readValue(parts: ValueParts, name: string): Promise<RecordValue> {
+  const { store, synced } = parts.records;
   await synced();
   const asOf = store.lastSequence();
   const row = store.readDocument(name);
   const incarnation = row?.incarnation ?? 0;
-  const json =
-    row && isAlive(incarnation) ? (readSmallValue(store, row) ?? (await readInWorker(show, name))) : undefined;
+  const exists = row !== undefined && isAlive(incarnation);
+  const json = exists ? (readSmallValue(store, row) ?? (await readInWorker(showReadable(parts), name))) : undefined;
   const value: unknown = json === undefined ? undefined : JSON.parse(json);
-  return { asOf, probes: probesOf(name), incarnation, value, bytes: BYTES_PER_CHARACTER * (json?.length ?? 0) };
+  const isUnread = exists && json === undefined;
+  const bytes = BYTES_PER_CHARACTER * (json?.length ?? 0);
+  return { asOf, probes: probesOf(name), incarnation, value, isUnread, bytes };
 }

@@ -1,6 +1,6 @@
 /**
  * The waiting selections of one prefix. It finds those that a change may concern without visiting the others: by the
- * values that a condition asks for, by each device's filter of names, and by the names that a poll has already noted.
+ * values that a condition asks for, by each device's filter of names, and by the names that have matched earlier in a poll.
  */
 import { fieldOf, keysOf, readingsOf } from "@yarrow/content/where";
 import { FilterIndex } from "./filter-index.ts";
@@ -25,11 +25,12 @@ export class SelectionSet {
   readonly #requirements = new Map<Selection, Requirement>();
   readonly #withoutRequirement = new Set<Selection>();
   readonly #byFilter = new FilterIndex<Selection>();
-  readonly #byNotedName: Index<string> = new Map();
+  readonly #byMatchedName: Index<string> = new Map();
   readonly #hearingEnds = new Set<Selection>();
 
   add(selection: Selection): void {
     this.#byFilter.add(selection);
+    for (const name of selection.matching) addTo(this.#byMatchedName, name, selection);
     if (selection.hearsEnds) this.#hearingEnds.add(selection);
     const requirement = this.#rarestRequirementOf(selection);
     if (requirement === undefined) return void this.#withoutRequirement.add(selection);
@@ -40,15 +41,17 @@ export class SelectionSet {
     for (const value of values) addTo(index.byValue, value, selection);
   }
 
-  /** Makes the selection a candidate for a name that it has noted. */
-  track(selection: Selection, name: string): void {
-    addTo(this.#byNotedName, name, selection);
+  /** Tells a change to one of its candidates. */
+  examine(selection: Selection, name: string, record: RecordValue): void {
+    selection.examine(name, record);
+    if (selection.matching.has(name)) addTo(this.#byMatchedName, name, selection);
+    else deleteFrom(this.#byMatchedName, name, selection);
   }
 
   /** The selection must be in the set. */
   delete(selection: Selection): void {
     this.#byFilter.delete(selection);
-    for (const name of selection.notedNames) deleteFrom(this.#byNotedName, name, selection);
+    for (const name of selection.matching) deleteFrom(this.#byMatchedName, name, selection);
     this.#hearingEnds.delete(selection);
     const requirement = this.#requirements.get(selection);
     this.#requirements.delete(selection);
@@ -69,7 +72,7 @@ export class SelectionSet {
       for (const one of Array.isArray(field) ? new Set<unknown>(field) : [field]) include(byValue.get(one));
     }
     include(this.#byFilter.passing(probes));
-    include(this.#byNotedName.get(name));
+    include(this.#byMatchedName.get(name));
     if (incarnation > 1) include(this.#hearingEnds);
     return found;
   }
