@@ -8,6 +8,7 @@ import { silent } from "../src/output/progress.ts";
 import { waitUntil } from "../src/waiting.ts";
 import { Deployment } from "../src/workloads/devices/deployment.ts";
 import { runDevices } from "../src/workloads/devices/devices.ts";
+import { startIncidents } from "../src/workloads/devices/incidents.ts";
 import { SimulatedDevice } from "../src/workloads/devices/simulated-device.ts";
 
 it.for([
@@ -23,34 +24,59 @@ it.for([
   expect(row[figure]).toBeGreaterThan(0);
 });
 
-it("a simulated device compares and polls with the requests of the client", async () => {
+it("a simulated device sends the requests of the client, also after a record has left and its cursor is lost", async () => {
   await using deployment = await Deployment.make("tokens");
   const peer = await deployment.addPeer();
   const prefix = `${deployment.tenantOf(0)}visits/`;
-  await deployment.write(peer, [{ name: `${prefix}1`, value: { technician: "ann" } }]);
-  let requests = [];
+  const assign = (id, technician) => deployment.write(peer, [{ name: prefix + id, value: { technician } }]);
+  let requests;
+  let polls;
+  let isCursorLost;
   await using proxy = createServer(async (request, response) => {
     const body = await json(request);
     // Cursors are encrypted afresh for each response.
-    requests.push({ url: request.url, ...body, since: body.since?.length });
-    if (body.since !== undefined) return;
+    requests.push({ url: request.url, ...body, since: body.since?.length, digests: body.digests?.length });
+    if (body.held !== undefined) polls++;
+    if (body.held !== undefined && polls === 1) await assign(1, "bob");
+    if (body.held !== undefined && polls === 2) isCursorLost = true;
+    if (polls === 3) return;
     const headers = { authorization: request.headers.authorization, "content-type": "application/json" };
-    const init = { method: "POST", headers, body: JSON.stringify(body) };
-    response.end(await (await fetch(peer.url.replace("ws", "http") + request.url, init)).text());
+    const since = body.since && isCursorLost ? ["lost"] : body.since;
+    const init = { method: "POST", headers, body: JSON.stringify({ ...body, since }) };
+    const answer = await fetch(peer.url.replace("ws", "http") + request.url, init);
+    response.writeHead(answer.status).end(await answer.text());
   });
   await once(proxy.listen(0, "127.0.0.1"), "listening");
   const peers = [`ws://127.0.0.1:${proxy.address().port}`];
   const token = await deployment.tokenOf("ann", prefix);
   const where = { technician: "ann" };
-  const requestsOf = async (device) => {
-    await waitUntil(() => requests.length === 2).finally(() => device.close());
-    proxy.closeAllConnections();
-    const seen = requests;
+  const requestsOf = async (open) => {
+    for (const id of [1, 2]) await assign(id, "ann");
     requests = [];
-    return seen;
+    polls = 0;
+    isCursorLost = false;
+    const device = open();
+    await waitUntil(() => polls === 3).finally(() => device.close());
+    proxy.closeAllConnections();
+    return requests;
   };
-  const client = connect({ peers, token });
-  collection(client, prefix, { where });
-  const real = await requestsOf(client);
-  expect(await requestsOf(new SimulatedDevice({ peers, token, prefix, where, onChange: () => {} }))).toEqual(real);
+  const real = await requestsOf(() => {
+    const client = connect({ peers, token });
+    collection(client, prefix, { where });
+    return client;
+  });
+  expect(real.at(-1)).toMatchObject({ ends: true });
+  const simulated = await requestsOf(() => new SimulatedDevice({ peers, token, prefix, where, onChange: () => {} }));
+  expect(simulated).toEqual(real);
+});
+
+it("the incidents of a load delete records and make conflicts", async () => {
+  await using deployment = await Deployment.make("tokens");
+  const peer = await deployment.addPeer();
+  const prefix = `${deployment.tenantOf(0)}visits/`;
+  using incidents = await startIncidents(deployment, peer, prefix, 1);
+  await waitUntil(async () => (await peer.backend.ask("GET", `/conflicts?prefix=${prefix}`)).conflicts.length > 0);
+  const { documents } = await peer.backend.ask("GET", `/documents?prefix=${prefix}cancelled&deleted=true`);
+  expect(documents).toMatchObject([{ state: "deleted" }]);
+  expect(incidents.failures).toBe(0);
 });

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { onAllConnections } from "../backend/server.ts";
 import type { NamedValue } from "../spaces/api.ts";
 import { waitUntil } from "../../waiting.ts";
-import type { Deployment } from "./deployment.ts";
+import type { Deployment, ServingPeer } from "./deployment.ts";
 import { SimulatedDevice } from "./simulated-device.ts";
 
 export interface FleetSize {
@@ -53,6 +53,21 @@ export class Fleet implements Disposable {
     await onAllConnections(this.lists, (list) => this.#open(peers, list, list.users[0]!));
     const others = this.lists.flatMap((list) => list.users.slice(1).map((user) => ({ list, user })));
     await onAllConnections(others, ({ list, user }) => this.#open(peers, list, user, this.#devices[list.users[0]!]));
+  }
+
+  /** A further record enters each selection and leaves it. From then on, its device asks for the ends of records. */
+  async finishOneEach(peer: ServingPeer): Promise<void> {
+    const selections = this.lists.filter(({ where }) => where !== undefined);
+    for (const isFinished of [false, true]) {
+      const records = selections.map((list) => {
+        const name = `${list.prefix}finished-${list.users[0]}`;
+        this.expect(list, name);
+        return { name, value: isFinished ? { [SELECTED_FIELD]: "nobody" } : list.where! };
+      });
+      await this.#deployment.write(peer, records);
+      await waitUntil(() => this.missing === 0, { timeoutMs: LOAD_TIMEOUT_MS, describe: () => "the finished visits" });
+    }
+    this.takeDelays();
   }
 
   /** Notes that a record of the list is about to change. */

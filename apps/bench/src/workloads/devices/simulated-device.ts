@@ -10,11 +10,13 @@ import {
   FAILOVER_MS,
   PAUSE_MS,
   POLL_MS,
+  PULL_CURSORS_MAX,
   SILENCE_MS,
   UPLOAD_BYTES_PER_MS,
   encodeNameFilter,
 } from "@yarrow/client/wire";
-import type { PullLine, PullRequest } from "@yarrow/client/wire";
+import type { PeerRecord, PullLine, PullRequest } from "@yarrow/client/wire";
+import { isAlive } from "@yarrow/protocol";
 import { pause } from "../../waiting.ts";
 
 export interface DeviceOptions {
@@ -35,8 +37,11 @@ export class SimulatedDevice {
   readonly #transport: typeof http | typeof https;
   readonly #agent: http.Agent;
   readonly #digests: Map<string, string>;
-  /** Undefined while the next request must be a comparison. */
-  #cursor: string | undefined;
+  /** The records that have left its selection. While it has any, it asks for the ends of records. */
+  readonly #remembered = new Set<string>();
+  /** Newest first. */
+  #cursors: readonly string[] = [];
+  #isCompared = false;
   #conflicts = "";
   #peer = 0;
   /** Since the last success. */
@@ -51,7 +56,8 @@ export class SimulatedDevice {
     this.#agent = new this.#transport.Agent({ keepAlive: true });
     this.#digests = new Map(twin && twin.#digests);
     if (twin !== undefined) {
-      this.#cursor = twin.#cursor;
+      this.#cursors = twin.#cursors;
+      this.#isCompared = true;
       this.#conflicts = twin.#conflicts;
     }
     void this.#follow();
@@ -72,7 +78,7 @@ export class SimulatedDevice {
         await this.#round();
         await pause(PAUSE_MS);
       } catch (error) {
-        if (error instanceof StatusError && error.status === CURSOR_LOST) this.#cursor = undefined;
+        if (isCursorLost(error)) this.#isCompared = false;
         else await pause(this.#failOver());
       }
     }
@@ -80,23 +86,46 @@ export class SimulatedDevice {
 
   async #round(): Promise<void> {
     const { where } = this.#options;
-    const common = { announce: this.isLoaded, conflicts: this.#conflicts };
+    const since = this.#cursors;
+    const hearsEnds = this.#isCompared && this.#remembered.size > 0;
+    const options = hearsEnds ? { ends: true as const } : { announce: this.isLoaded };
+    const common = { ...options, conflicts: this.#conflicts };
     const held = where && encodeNameFilter([...this.#digests.keys()]);
     const mayWait = this.isLoaded && this.#failures === 0;
-    const last = await (this.#cursor === undefined
-      ? this.#pull({ digests: [...this.#digests.values()].join(""), ...common, where: where ?? {} }, 0)
-      : this.#pull({ since: [this.#cursor], ...common, where, held }, mayWait ? POLL_MS : 0));
-    this.#cursor = last.cursor;
+    const last = await (this.#isCompared
+      ? this.#pull({ since, ...common, where, held }, mayWait ? POLL_MS : 0)
+      : this.#pull({ digests: [...this.#digests.values()].join(""), ...common, where: where ?? {} }, 0));
+    await this.#readOutside(last.outside?.filter((name) => this.#digests.has(name)) ?? []);
+    if (!hearsEnds && this.#remembered.size > 0) await this.#catchUpOnEnds(since);
+    this.#cursors = [last.cursor!, ...since.filter((_, at) => at !== last.replaces)].slice(0, PULL_CURSORS_MAX);
     this.#conflicts = last.conflicts?.tag ?? this.#conflicts;
     this.#failures = 0;
     this.#timeouts = 0;
+    this.#isCompared = true;
     this.isLoaded = true;
+  }
+
+  /** It takes the peer's word that these records have left. */
+  async #readOutside(names: readonly string[]): Promise<void> {
+    if (names.length === 0) return;
+    await this.#pull({ wanted: names.map((name) => ({ name })) }, 0);
+    for (const name of names) if (this.#digests.delete(name)) this.#remembered.add(name);
+  }
+
+  async #catchUpOnEnds(since: readonly string[]): Promise<void> {
+    try {
+      await this.#pull({ since, ends: "only" }, 0);
+    } catch (error) {
+      if (!isCursorLost(error)) throw error;
+      await this.#pull({ remembered: [...this.#remembered] }, 0);
+    }
   }
 
   /** Returns the time until the next attempt. */
   #failOver(): number {
     const { length } = this.#options.peers;
     this.#failures++;
+    this.#cursors = this.#cursors.slice(0, 1);
     this.#peer = (this.#peer + 1) % length;
     const rounds = this.#failures / length;
     const longestMs = Number.isInteger(rounds) ? Math.min(BACKOFF_MS * 2 ** (rounds - 1), BACKOFF_MAX_MS) : FAILOVER_MS;
@@ -137,18 +166,23 @@ export class SimulatedDevice {
       rest = lines.pop()!;
       for (const line of lines) {
         last = JSON.parse(line) as PullLine;
-        for (const { name, digest } of last.records) this.#take(name, digest);
+        for (const record of last.records) this.#take(record);
       }
     }
     if (last?.cursor === undefined) throw new Error("The response was cut off.");
     return last;
   }
 
-  #take(name: string, digest: string): void {
+  #take({ name, digest, incarnation }: PeerRecord): void {
     if (this.#digests.get(name) === digest) return;
-    this.#digests.set(name, digest);
+    if (isAlive(incarnation)) this.#digests.set(name, digest);
+    else this.#digests.delete(name);
     if (this.isLoaded) this.#options.onChange(name);
   }
+}
+
+function isCursorLost(error: unknown): boolean {
+  return error instanceof StatusError && error.status === CURSOR_LOST;
 }
 
 class StatusError extends Error {

@@ -1,8 +1,9 @@
-/** Connected devices on one peer, while a backend changes their records at a fixed rate. */
+/** Connected devices on one peer, while a backend changes their records at a fixed rate, and some other records end or get conflicts. */
 import { peakMB, usedMs } from "../backend/usage.ts";
 import { pause } from "../../waiting.ts";
 import { Deployment, type ServingPeer, type Setup } from "./deployment.ts";
 import { Fleet, type FleetSize, SELECTED_FIELD } from "./fleet.ts";
+import { startIncidents } from "./incidents.ts";
 import { Timings, checkHealth, waitAtMost } from "./timings.ts";
 
 export interface Durations {
@@ -37,10 +38,13 @@ export async function measureSteady(
   using fleet = new Fleet(deployment, size);
   const peer = await deployment.addPeer();
   await deployment.write(peer, fleet.records);
-  const { where } = fleet.lists[0]!;
+  const { prefix, where } = fleet.lists[0]!;
   if (where !== undefined) await deployment.untilIndexed(peer, where);
   await fleet.connect([peer.url]);
+  await fleet.finishOneEach(peer);
 
+  const isIdle = size.writesPerSecond === 0;
+  using incidents = isIdle ? undefined : await startIncidents(deployment, peer, prefix, Math.ceil(warmUp + seconds));
   using writes = new Timings(size.writesPerSecond, (turn) => {
     const list = fleet.lists[(turn * STRIDE) % fleet.lists.length]!;
     const { name } = list.records[Math.floor(turn / fleet.lists.length) % list.records.length]!;
@@ -52,12 +56,13 @@ export async function measureSteady(
   const earlyWrites = writes.timesMs.length;
   const usage = await measureUsage(peer, seconds);
   writes.stop();
+  incidents?.stop();
   await waitAtMost(DRAIN_MS, () => writes.isIdle && fleet.missing === 0);
   return {
     ...usage,
     delaysMs: fleet.takeDelays(),
     writesMs: writes.timesMs.slice(earlyWrites),
-    faults: writes.failures + fleet.missing,
+    faults: writes.failures + (incidents?.failures ?? 0) + fleet.missing,
   };
 }
 

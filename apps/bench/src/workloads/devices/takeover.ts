@@ -31,6 +31,7 @@ export async function measureTakeover(setup: Setup, size: FleetSize): Promise<Ta
   const { where } = fleet.lists[0]!;
   if (where !== undefined) await Promise.all([leaving, staying].map((peer) => deployment.untilIndexed(peer, where)));
   await fleet.connect([leaving.url, staying.url]);
+  await fleet.finishOneEach(leaving);
 
   const prefix = `${deployment.tenantOf(0)}sales/`;
   const client = connect({ peers: [staying.url], token: await deployment.tokenOf("cashier", prefix) });
