@@ -13,7 +13,7 @@ const { packageManager } = JSON.parse(readFileSync(join(root, "package.json"), "
 export interface InstallMethod {
   readonly name: string;
   /** Tried on every run. Try the others with `--everywhere` after changing how the package is built. */
-  readonly always?: true;
+  readonly always?: boolean;
   readonly from: "git" | "file";
   /** The install command. Package names are appended to it. */
   readonly install: readonly string[];
@@ -33,7 +33,8 @@ export const INSTALL_METHODS: readonly InstallMethod[] = [
   { name: "yarn 1, packed", from: "file", install: ["npx", "-y", "yarn@1.22.22", "add"] },
   ...["node-modules", "pnp"].map((linker): InstallMethod => {
     const files = { "yarn.lock": "", ".yarnrc.yml": `nodeLinker: ${linker}\n` };
-    return { name: `yarn 4 with ${linker}, packed`, from: "file", install: [...yarn, "add"], prefix: yarn, files };
+    const name = `yarn 4 with ${linker}, packed`;
+    return { name, always: linker === "pnp", from: "file", install: [...yarn, "add"], prefix: yarn, files };
   }),
 ];
 
@@ -74,6 +75,7 @@ export async function installAndUse(method: InstallMethod, folder: string, addre
 export async function checkTypes(folder: string): Promise<void> {
   cpSync(join(root, "apps/acceptance/releases/daemons/program.ts"), join(folder, "typed.ts"));
   const page = `import { connect } from "@yarrow/core/client";
+    export type * as command from "@yarrow/core/command";
     export const saved: boolean = connect({ peers: [] }).open("a").state.saved;`;
   writeFileSync(join(folder, "page.ts"), page);
   const options = [

@@ -63,6 +63,13 @@ it("[ARC95] a peer reports a silent store long before it gives a large upload up
   await until(() => peer.status().archive.failure === undefined);
 });
 
+it("[ARC22] a restore at the start of a peer logs that it waits for the store, and continues", LONG, async () => {
+  const { double, url } = await startOutage();
+  const log = ({ message }) => message === "the restore is waiting for the archive" && (double.failures = []);
+  const peer = await startPeer({ cluster: "test", archive: { url, restoreIfEmpty: true }, log });
+  expect(peer.documents()).toHaveLength(4);
+});
+
 it("[ARC22] a verification says that it waits for the store, and can be cancelled meanwhile", LONG, async () => {
   const { double, url } = await startOutage();
   const cancel = new AbortController();

@@ -12,12 +12,13 @@
  */
 import { randomBytes } from "node:crypto";
 import type { Stats } from "node:fs";
-import { lstat, mkdir, open, opendir, stat } from "node:fs/promises";
+import { lstat, mkdir, opendir, stat } from "node:fs/promises";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { abortWith } from "@yarrow/client/wire";
 import { YarrowError } from "@yarrow/protocol";
 import { removeAsync, renameAsync } from "../../base/files/held-files.ts";
+import { openFile } from "../../base/files/open-file.ts";
 import { unlessAborted } from "../../base/concurrency/unless-aborted.ts";
 import { syncFolderAsync } from "../../base/files/private-file.ts";
 import { sideSync } from "../../store/durability/sync-pool.ts";
@@ -259,7 +260,7 @@ function hasLostFile(error: unknown): boolean {
 }
 
 async function writeSynced(file: string, bytes: Uint8Array): Promise<void> {
-  await using target = await open(file, "wx", 0o600);
+  await using target = await openFile(file, "wx", 0o600);
   await target.writeFile(bytes);
   await sideSync(() => target.sync());
 }
@@ -269,7 +270,7 @@ async function readRange(
   range: { readonly from: number; readonly to?: number },
   willMove: (bytes: number) => void,
 ): Promise<Uint8Array | undefined> {
-  await using source = await unlessMissing(open(file, "r"));
+  await using source = await unlessMissing(openFile(file, "r"));
   if (source === undefined) return undefined;
   const found = await source.stat();
   if (!found.isFile()) return undefined;

@@ -196,11 +196,17 @@ async function push(context: Context<{ readonly writes: readonly Write[] }>): Pr
   const records: PeerRecord[] = [];
   let bytes = 0;
   const states = new Map(writes.flatMap((one) => (one.known ? [[one.name, one.known]] : [])));
-  for await (const batch of readRecords(context.collections, changed, states, { log: context.log, pause: nextTurn })) {
+  // A device drops an edit that is saved, so it must get the record in the same response, or send the edit again.
+  const onFailure = (name: string, error: unknown): void => {
+    const { message } = failureOf(context, error);
+    for (const one of writes) if (one.name === name) results.set(one, { outcome: "later", message });
+    changed.delete(name);
+  };
+  const reading = { log: context.log, pause: nextTurn, onFailure };
+  for await (const batch of readRecords(context.collections, changed, states, reading)) {
     records.push(...batch);
     bytes += batch.reduce((sum, one) => sum + contentLength(one), 0);
     if (bytes < PUSH_RESPONSE_BYTES) continue;
-    // A device drops an edit that is saved, so it must get the record in the same response.
     for (const { name } of records) changed.delete(name);
     for (const one of writes) if (changed.has(one.name)) results.delete(one);
     break;

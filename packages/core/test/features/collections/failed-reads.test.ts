@@ -1,6 +1,7 @@
 /** Which records an answer may leave out, and which failures end it without a cursor. */
 import { RECORD_INLINE_BYTES_MAX, encodeNameFilter } from "@yarrow/client/wire";
 import { afterEach, describe, expect, it, vi } from "vitest";
+import * as Y from "yjs";
 import { performance } from "../../../src/base/time/performance.ts";
 import { WorkerPool } from "../../../src/engine/worker-pool.ts";
 import { ServedRecords } from "../../../src/features/collections/served-records.ts";
@@ -87,6 +88,26 @@ it("[DEV8] a record whose job has been failing for a minute blocks no list", asy
   vi.spyOn(performance, "now").mockImplementation(() => now() + READ_FAILURES_MS);
   expect((await pull({ since }).answer).names).toEqual(["a/small"]);
   expect(problem()).toContain('"a/large"');
+});
+
+it("[DEV8] a write whose record cannot be read back is to be sent again, and fails no other", async () => {
+  const { peer, jobs } = await startFailing(DIED);
+  const writes = ["a/large", "a/small"].map((name) => {
+    const doc = new Y.Doc();
+    doc.getMap("data").set("note", "new");
+    const update = Buffer.from(Y.encodeStateAsUpdate(doc)).toString("base64");
+    return { name, incarnation: 1, base: "AAA=", update, client: doc.clientID };
+  });
+  const push = async () => {
+    const headers = { authorization: "Bearer ann", "content-type": "application/json" };
+    const init = { method: "POST", headers, body: JSON.stringify({ writes }) };
+    const response = await peer.fetch(new Request("http://127.0.0.1/documents?prefix=a/", init));
+    const { results, records } = await response.json();
+    return { outcomes: results.map(({ outcome }) => outcome), names: records.map(({ name }) => name).toSorted() };
+  };
+  expect(await push()).toEqual({ outcomes: ["later", "saved"], names: ["a/small"] });
+  jobs.result = () => undefined;
+  expect(await push()).toEqual({ outcomes: ["saved", "saved"], names: ["a/large", "a/small"] });
 });
 
 it("[DEV8] a read that outlasts a poll serves the next one", async () => {
