@@ -129,6 +129,7 @@ class Scan {
     const { feed, devices } = this.#parts;
     const turns = this.#newTurns();
     await turns.after(feed.whenChanged(this.#reader), this.#whenEmpty);
+    if (this.size === 0) return;
     await turns.next("transfer", this.#whenEmpty);
     const noteTime = devices.timeWork();
     const { names, end } = await changedNames(feed, this.#reader, () => turns.pause().then(() => this.size > 0));
