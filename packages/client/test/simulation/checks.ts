@@ -163,17 +163,28 @@ export function checkShown(tab): void {
 export async function checkLists(world): Promise<void> {
   for (const tab of world.tabs) {
     for (const [key, { state }] of tab.lists) {
-      const label = `"${key}" of ${tab.label}`;
-      const records = await world.sites.select(LISTS[key]);
-      for (const { name } of [...records, ...state.records]) {
-        const shown = state.records.find((record) => record.name === name)?.value;
-        const stored = records.find((record) => record.name === name)?.value;
-        if (!isDeepStrictEqual(shown, stored) && !(await staysAhead(world, tab.device, name)))
-          world.report("differs", name, `is ${json(shown)} in ${label}, and ${json(stored)} at the peers`);
-      }
-      if (!state.loaded || !state.saved || state.connection !== "connected")
-        world.report("stuck", "", `${label} is ${json({ ...state, records: undefined, error: state.error?.message })}`);
+      await checkList(world, tab, key);
+      if (state.loaded && state.saved && state.connection === "connected") continue;
+      const shown = json({ ...state, records: undefined, error: state.error?.message });
+      world.report("stuck", "", `"${key}" of ${tab.label} is ${shown}`);
     }
+  }
+}
+
+/** Check 4 during a run, before a later change or a reload can hide a skipped one. The world must be calm. */
+export async function checkSavedLists(world): Promise<void> {
+  for (const tab of world.tabs)
+    for (const [key, { state }] of tab.lists) if (state.saved) await checkList(world, tab, key);
+}
+
+async function checkList(world, tab, key): Promise<void> {
+  const { state } = tab.lists.get(key);
+  const records = await world.sites.select(LISTS[key]);
+  for (const { name } of [...records, ...state.records]) {
+    const shown = state.records.find((record) => record.name === name)?.value;
+    const stored = records.find((record) => record.name === name)?.value;
+    if (!isDeepStrictEqual(shown, stored) && !(await staysAhead(world, tab.device, name)))
+      world.report("differs", name, `is ${json(shown)} in "${key}" of ${tab.label}, and ${json(stored)} at the peers`);
   }
 }
 

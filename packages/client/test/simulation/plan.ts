@@ -1,6 +1,7 @@
 /** Turns a seed into a list of steps. Steps are plain data, and any of them can be left out. */
 import { Random } from "@yarrow/core/test/faults/random.ts";
 import { FAULTS } from "../faults/faulty-storage.ts";
+import { AWAITS_MAX, READ_FAULTS, STOPS } from "./answer-faults.ts";
 import { LINES } from "./network.ts";
 import { LISTS } from "./tab.ts";
 
@@ -31,6 +32,8 @@ const TROUBLES = [
   { forget: 2 },
   { strikeStorage: 4, stallStorage: 1, closeStorage: 1, healStorage: 2 },
 ];
+/** Each ends all other faults, so they come last. */
+const ANSWER_FAULTS = ["restart", "restart", "failRead"];
 
 export function planOf(seed) {
   const random = new Random(Math.imul(seed, 0x9e3779b1)).fork();
@@ -62,5 +65,13 @@ export function planOf(seed) {
   const steps = Array.from({ length: STEPS }, stepOf);
   if (!isFaultless && random.chance(0.3))
     steps.splice(random.between(0, STEPS), 0, { ...stepOf(undefined, STEPS), kind: "weakSignal" });
+  for (const kind of isFaultless || random.chance(0.5) ? [] : ANSWER_FAULTS) {
+    const fault = {
+      stop: random.pick(STOPS),
+      awaits: random.between(0, AWAITS_MAX),
+      readFault: random.pick(READ_FAULTS),
+    };
+    steps.push({ ...stepOf(undefined, steps.length), ...fault, kind });
+  }
   return { seed, steps };
 }

@@ -1,4 +1,5 @@
 /** Short plans for faults that random plans rarely meet. A scene's seed decides only its ids and delays. */
+import { AWAITS_MAX, READ_FAULTS, STOPS } from "./answer-faults.ts";
 import { LAGGING } from "./network.ts";
 import { NAMES } from "./plan.ts";
 
@@ -15,8 +16,29 @@ const DEFAULTS = {
   target: "bills/1",
 };
 
+/** A record enters and leaves a selection in turn. */
+const withStatus = (kind) => (fields, at) => [kind, { ...fields, status: at % 2 ? "paid" : "open" }];
+const AWAITS = Array.from({ length: AWAITS_MAX + 1 }, (_, awaits) => awaits);
+
 /** A step is its kind, or that and the fields which differ from the defaults. */
 export const SCENES = {
+  "a peer stops at each await of its answer to a collection": [
+    ["open", { list: "all" }],
+    ...AWAITS.map((awaits) => ["restart", { stop: "close", awaits }]),
+  ],
+  "a peer stops at each await of its answer to a selection": [
+    "open",
+    ...AWAITS.map((awaits) => ({ stop: "close", awaits })).map(withStatus("restart")),
+  ],
+  "a peer stops in each way": ["open", ...STOPS.map((stop) => ({ stop, awaits: 3 })).map(withStatus("restart"))],
+  "each kind of read fails for a collection": [
+    ["open", { list: "all" }],
+    ...READ_FAULTS.map((readFault) => ["failRead", { readFault }]),
+  ],
+  "each kind of read fails for a selection": [
+    "open",
+    ...READ_FAULTS.map((readFault) => ({ readFault })).map(withStatus("failRead")),
+  ],
   "a prefix is forgotten beside another tab's list, document and unsent patch": [
     "officePatch",
     ["officePatch", { name: NAMES[2] }],

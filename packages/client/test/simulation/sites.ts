@@ -107,6 +107,14 @@ export class Sites {
     keptFolders.clear();
   }
 
+  /** The next start finds the disk as it is at this moment. */
+  async kill(site): Promise<void> {
+    const data = this.#dataOf(site);
+    replaceFolder(`${data}-killed`, data);
+    await this.stop(site);
+    replaceFolder(data, `${data}-killed`);
+  }
+
   async close(): Promise<void> {
     for (const site of this.peers.keys()) await this.stop(site);
     rmSync(this.#folder, { recursive: true });

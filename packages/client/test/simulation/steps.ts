@@ -1,8 +1,9 @@
 /** What the users, the office, the network and the storage do. Each step works in any state of the world. */
 import { lastErasure } from "@yarrow/protocol";
-import { EARLY_PATCH_MS, RECORD_WHOLE_BYTES_MAX } from "../../src/wire/collection-limits.ts";
+import { EARLY_PATCH_MS, RECORD_INLINE_BYTES_MAX, RECORD_WHOLE_BYTES_MAX } from "../../src/wire/collection-limits.ts";
+import { asOffice, failReads, holdAnswers } from "./answer-faults.ts";
 import { oneOf } from "./chance.ts";
-import { findLastCopies } from "./checks.ts";
+import { checkSavedLists, findLastCopies } from "./checks.ts";
 import { forget } from "./forget.ts";
 import { WEAK } from "./network.ts";
 import { HOURS_MAX } from "./sites.ts";
@@ -11,6 +12,8 @@ import { jump, now, pass } from "./time.ts";
 import { wordsIn, wordsOf } from "./words.ts";
 
 const TAP_MS_MAX = 300;
+/** A device on a good line has been answered in this time, and has asked again. */
+const ANSWER_MS = 1_000;
 
 const USER_STEPS = {
   patch: (world, step) => void write(world, step, patchOf(step)),
@@ -216,6 +219,34 @@ export const FAULT_STEPS = {
     const left = new Set(wordsOf([...(await sites.contents(0)), ...(await sites.contents(1))]));
     ledger.restored(left, (name) => sites.latestIncarnation(name));
     world.lastCopies = findLastCopies(world, left);
+  },
+
+  /** The peer stops in the middle of the answers that bring a change, and is back before the devices move on. */
+  async restart(world, step) {
+    const { site, stop, awaits } = step;
+    const { sites } = world;
+    const release = holdAnswers(awaits);
+    await asOffice(() => writeAtOffice(world, step, patchOf(step)));
+    await pass(ANSWER_MS);
+    world.log(`site ${site} stops (${stop}) after ${awaits} awaits of its answers`);
+    if (stop !== "close") for (const { lines } of world.devices) lines[site].reset();
+    await (stop === "kill" ? sites.kill(site) : sites.stop(site));
+    release();
+    await sites.start(site);
+    await world.calm();
+    await checkSavedLists(world);
+  },
+
+  /** Only a large record is read by a worker job. */
+  async failRead(world, step) {
+    const padding = step.readFault === "read" ? {} : { padding: "x".repeat(RECORD_INLINE_BYTES_MAX) };
+    world.log(`the peers fail their next reads (${step.readFault})`);
+    const heal = failReads(step.readFault);
+    await asOffice(() => writeAtOffice(world, step, { ...patchOf(step), ...padding }));
+    await pass(ANSWER_MS);
+    heal();
+    await world.calm();
+    await checkSavedLists(world);
   },
 
   strikeStorage: (world, step) =>

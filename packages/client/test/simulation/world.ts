@@ -1,6 +1,8 @@
 /** One run: the sites, the devices, the steps of a plan, and the checks after them. */
 import { CHECK_ALL_MS } from "../../src/ended/limits.ts";
 import { WITHHELD_RETRY_MS_MAX } from "../../src/wire/collection-limits.ts";
+import { POLL_MS } from "../../src/wire/limits.ts";
+import { INJECTED } from "./answer-faults.ts";
 import { reseed } from "./chance.ts";
 import * as checks from "./checks.ts";
 import { Device } from "./device.ts";
@@ -43,7 +45,7 @@ class World {
   readonly sites = new Sites(
     (document, isRefused) => this.ledger.ruled(document, isRefused),
     ({ level, message, fields }) => {
-      if (level === "error" && !fields.fact?.startsWith("rolled-back"))
+      if (level === "error" && !fields.fact?.startsWith("rolled-back") && !fields.error?.includes(INJECTED))
         this.report("crash", "", `${message} ${JSON.stringify(fields)}`);
     },
   );
@@ -116,10 +118,13 @@ class World {
     this.sites.join();
     await this.sites.settle();
     const hasPhotos = this.tabs.some(({ outbox }) => outbox?.state.items.some(({ kind }) => kind === "file"));
-    await pass(this.#hasFaults || hasPhotos ? CALM_MS : this.#quietMs);
+    const calmMs = this.#hasFaults || hasPhotos ? CALM_MS : this.#quietMs;
+    await pass(calmMs);
     this.#hasFaults = false;
     await this.sites.settle();
     await checks.checkGivenBack(this, this.lastCopies.splice(0), this.deniedCopies);
+    // The end of a record that has left a device's selections arrives only when a poll's time is up.
+    if (calmMs < CALM_MS) await pass(POLL_MS);
     await this.#noteEndedRecords();
   }
 
