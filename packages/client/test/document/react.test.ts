@@ -15,7 +15,7 @@ async function startPage() {
   const root = (await import("react-dom/client")).createRoot(page);
   return {
     render: (...children) => root.render(createElement(StrictMode, null, ...children)),
-    expectText: (text) => expect.poll(() => page.textContent).toBe(text),
+    text: () => page.textContent,
     unmount: () => root.unmount(),
   };
 }
@@ -28,15 +28,15 @@ it("[WEB201] useJson follows a type, changes to another, and stops with the comp
   const doc = new Y.Doc();
   const page = await startPage();
   page.render(createElement(Json));
-  await page.expectText("none");
+  await expect.poll(page.text).toBe("none");
   const text = doc.getMap("map").set("text", new Y.Text("a"));
   expect(renderToString(createElement(Json, { type: text }))).toBe("&quot;a&quot;");
   page.render(createElement(Json, { type: doc.getMap("map") }));
-  await page.expectText('{"text":"a"}');
+  await expect.poll(page.text).toBe('{"text":"a"}');
   text.insert(1, "b");
-  await page.expectText('{"text":"ab"}');
+  await expect.poll(page.text).toBe('{"text":"ab"}');
   page.render(createElement(Json, { type: doc.getArray("list") }));
-  await page.expectText("[]");
+  await expect.poll(page.text).toBe("[]");
   page.unmount();
   expect([...doc.share.values()].flatMap((type) => type._dEH.l)).toEqual([]);
 });
@@ -50,7 +50,7 @@ it("[WEB201] useJson sees an edit between its render and its subscription", asyn
   }
   const page = await startPage();
   page.render(createElement(Editing));
-  await page.expectText('{"text":"early"}');
+  await expect.poll(page.text).toBe('{"text":"early"}');
   page.unmount();
 });
 
@@ -82,13 +82,13 @@ it("[WEB202] usePresence renders only for its fields, and keeps the identity of 
     createElement(Others, { client, rendered: all }),
   );
   ben.setLocalState({ x: 0 });
-  await page.expectText('[][{"x":0}]');
+  await expect.poll(page.text).toBe('[][{"x":0}]');
   ben.setLocalStateField("user", { name: "ben" });
-  await page.expectText('[{"user":{"name":"ben"}}][{"x":0,"user":{"name":"ben"}}]');
+  await expect.poll(page.text).toBe('[{"user":{"name":"ben"}}][{"x":0,"user":{"name":"ben"}}]');
   const [before] = all.mock.lastCall;
   names.mockClear();
   ben.setLocalStateField("x", 1);
-  await page.expectText('[{"user":{"name":"ben"}}][{"x":1,"user":{"name":"ben"}}]');
+  await expect.poll(page.text).toBe('[{"user":{"name":"ben"}}][{"x":1,"user":{"name":"ben"}}]');
   const [after] = all.mock.lastCall;
   expect(names).not.toHaveBeenCalled();
   expect(after.others[0].clientId).toBe(ben.clientID);
@@ -97,9 +97,9 @@ it("[WEB202] usePresence renders only for its fields, and keeps the identity of 
 
   for (const state of [{ user: null }, ["no object"], null]) {
     ben.setLocalState({ user: 1 });
-    await page.expectText('[{"user":1}][{"user":1}]');
+    await expect.poll(page.text).toBe('[{"user":1}][{"user":1}]');
     ben.setLocalState(state);
-    await page.expectText("[][]");
+    await expect.poll(page.text).toBe("[][]");
   }
   page.unmount();
 });
@@ -128,13 +128,13 @@ it("[WEB202] usePresence accepts a missing or closed client, and opens nothing d
   expect(open).not.toHaveBeenCalled();
   ben.setLocalState({ user: "ben" });
   page.render(createElement(Others));
-  await page.expectText("[]");
+  await expect.poll(page.text).toBe("[]");
   page.render(createElement(Others, { client }));
-  await page.expectText('[{"user":"ben"}]');
+  await expect.poll(page.text).toBe('[{"user":"ben"}]');
   client.close();
-  await page.expectText("[]");
+  await expect.poll(page.text).toBe("[]");
   page.render("again", createElement(Others, { client }));
-  await page.expectText("again[]");
+  await expect.poll(page.text).toBe("again[]");
   page.unmount();
 });
 
