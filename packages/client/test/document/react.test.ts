@@ -48,10 +48,10 @@ it("[WEB201] useJson sees an edit between its render and its subscription", asyn
     useLayoutEffect(() => void (text.length || text.insert(0, "early")), []);
     return createElement(Json, { type: map });
   }
-  const page = await startPage();
-  page.render(createElement(Editing));
-  await page.expectText('{"text":"early"}');
-  page.unmount();
+  const { render, expectText, unmount } = await startPage();
+  render(createElement(Editing));
+  await expectText('{"text":"early"}');
+  unmount();
 });
 
 function Others({ client, name = "note", fields, rendered }) {
