@@ -15,7 +15,7 @@ async function startPage() {
   const root = (await import("react-dom/client")).createRoot(page);
   return {
     render: (...children) => root.render(createElement(StrictMode, null, ...children)),
-    text: () => page.textContent,
+    expectText: (text) => expect.poll(() => page.textContent).toBe(text),
     unmount: () => root.unmount(),
   };
 }
@@ -28,15 +28,15 @@ it("[WEB201] useJson follows a type, changes to another, and stops with the comp
   const doc = new Y.Doc();
   const page = await startPage();
   page.render(createElement(Json));
-  await expect.poll(page.text).toBe("none");
+  await page.expectText("none");
   const text = doc.getMap("map").set("text", new Y.Text("a"));
   expect(renderToString(createElement(Json, { type: text }))).toBe("&quot;a&quot;");
   page.render(createElement(Json, { type: doc.getMap("map") }));
-  await expect.poll(page.text).toBe('{"text":"a"}');
+  await page.expectText('{"text":"a"}');
   text.insert(1, "b");
-  await expect.poll(page.text).toBe('{"text":"ab"}');
+  await page.expectText('{"text":"ab"}');
   page.render(createElement(Json, { type: doc.getArray("list") }));
-  await expect.poll(page.text).toBe("[]");
+  await page.expectText("[]");
   page.unmount();
   expect([...doc.share.values()].flatMap((type) => type._dEH.l)).toEqual([]);
 });
@@ -48,10 +48,10 @@ it("[WEB201] useJson sees an edit between its render and its subscription", asyn
     useLayoutEffect(() => void (text.length || text.insert(0, "early")), []);
     return createElement(Json, { type: map });
   }
-  const page = await startPage();
-  page.render(createElement(Editing));
-  await expect.poll(page.text).toBe('{"text":"early"}');
-  page.unmount();
+  const { render, expectText, unmount } = await startPage();
+  render(createElement(Editing));
+  await expectText('{"text":"early"}');
+  unmount();
 });
 
 function Others({ client, name = "note", fields, rendered }) {
@@ -82,13 +82,13 @@ it("[WEB202] usePresence renders only for its fields, and keeps the identity of 
     createElement(Others, { client, rendered: all }),
   );
   ben.setLocalState({ x: 0 });
-  await expect.poll(page.text).toBe('[][{"x":0}]');
+  await page.expectText('[][{"x":0}]');
   ben.setLocalStateField("user", { name: "ben" });
-  await expect.poll(page.text).toBe('[{"user":{"name":"ben"}}][{"x":0,"user":{"name":"ben"}}]');
+  await page.expectText('[{"user":{"name":"ben"}}][{"x":0,"user":{"name":"ben"}}]');
   const [before] = all.mock.lastCall;
   names.mockClear();
   ben.setLocalStateField("x", 1);
-  await expect.poll(page.text).toBe('[{"user":{"name":"ben"}}][{"x":1,"user":{"name":"ben"}}]');
+  await page.expectText('[{"user":{"name":"ben"}}][{"x":1,"user":{"name":"ben"}}]');
   const [after] = all.mock.lastCall;
   expect(names).not.toHaveBeenCalled();
   expect(after.others[0].clientId).toBe(ben.clientID);
@@ -97,9 +97,9 @@ it("[WEB202] usePresence renders only for its fields, and keeps the identity of 
 
   for (const state of [{ user: null }, ["no object"], null]) {
     ben.setLocalState({ user: 1 });
-    await expect.poll(page.text).toBe('[{"user":1}][{"user":1}]');
+    await page.expectText('[{"user":1}][{"user":1}]');
     ben.setLocalState(state);
-    await expect.poll(page.text).toBe("[][]");
+    await page.expectText("[][]");
   }
   page.unmount();
 });
@@ -128,13 +128,13 @@ it("[WEB202] usePresence accepts a missing or closed client, and opens nothing d
   expect(open).not.toHaveBeenCalled();
   ben.setLocalState({ user: "ben" });
   page.render(createElement(Others));
-  await expect.poll(page.text).toBe("[]");
+  await page.expectText("[]");
   page.render(createElement(Others, { client }));
-  await expect.poll(page.text).toBe('[{"user":"ben"}]');
+  await page.expectText('[{"user":"ben"}]');
   client.close();
-  await expect.poll(page.text).toBe("[]");
+  await page.expectText("[]");
   page.render("again", createElement(Others, { client }));
-  await expect.poll(page.text).toBe("again[]");
+  await page.expectText("again[]");
   page.unmount();
 });
 
