@@ -12,7 +12,7 @@ import { newCredentials } from "../servers/credentials.ts";
 import { PeerSet } from "../servers/peer-set.ts";
 import { pause, within } from "../waiting.ts";
 import { type Ask, BATCH, WAIT_MS, askAt } from "./backend/server.ts";
-import { writeScript } from "./features/author.ts";
+import { type Script, writeScript } from "./features/author.ts";
 import { batchesOf, makePumps } from "./records/dataset.ts";
 
 export interface WearOptions {
@@ -29,6 +29,7 @@ interface Site {
   readonly url: string;
   readonly token: string;
   readonly ask: Ask;
+  readonly script: Script;
   /** Returns records that the peer does not have yet. */
   readonly newRecords: (count: number) => ReturnType<typeof makePumps>;
 }
@@ -43,6 +44,8 @@ interface Load {
 
 export const WEAR_PAGE_KB = 25;
 const BURST_RECORDS = 5;
+/** No typist of a load is faster. */
+const KEYS_PER_SECOND_MAX = 5;
 /** One of them is the warm-up. */
 const SESSIONS = 2;
 
@@ -65,8 +68,10 @@ const HEAD = ["write", "KB", "syncs", "KB with the query index", "syncs with the
 export async function runWear(options: WearOptions): Promise<Result> {
   const { progress, ...sizes } = options;
   progress.say(`${SESSIONS} sessions on each of ${LOADS.length * SETUPS.length} peers`);
+  // This blocks for a while, in which running peers would close their idle connections unnoticed.
+  const script = writeScript(0, 1_000 * WEAR_PAGE_KB, SESSIONS * Math.ceil(KEYS_PER_SECOND_MAX * options.seconds));
   const rows = LOADS.map(async (load) => {
-    const figures = await Promise.all(SETUPS.map((words) => measure(load, words, options)));
+    const figures = await Promise.all(SETUPS.map((words) => measure(load, words, script, options)));
     return [load.label, ...figures.flat()];
   });
   return {
@@ -79,7 +84,7 @@ export async function runWear(options: WearOptions): Promise<Result> {
 }
 
 /** Resolves to the KB and the syncs of one write. */
-async function measure(load: Load, words: readonly string[], options: WearOptions): Promise<number[]> {
+async function measure(load: Load, words: readonly string[], script: Script, options: WearOptions): Promise<number[]> {
   await using set = await PeerSet.make("wear");
   const disk = new DiskWrites(set.scratch.inside("writes"));
   const { publicKey, token } = newCredentials(set.scratch.inside("."), "*");
@@ -93,7 +98,7 @@ async function measure(load: Load, words: readonly string[], options: WearOption
     created += count;
     return makePumps(count, created - count);
   };
-  const site = { url: peer.url, token, ask: askAt(peer.options.port, `Bearer ${token}`), newRecords };
+  const site = { url: peer.url, token, ask: askAt(peer.options.port, `Bearer ${token}`), script, newRecords };
   await create(site, options.records, BATCH);
   const session = await load.prepare(site, options);
   // Otherwise the log of the preparation would be truncated only after the warm-up.
@@ -114,9 +119,13 @@ async function create({ ask, newRecords }: Site, count: number, perRequest: numb
 }
 
 /** Opens a page for each typist. They take turns at `perSecond` keys in total. */
-async function typing({ url, token }: Site, typists: number, seconds: number, perSecond: number): Promise<Session> {
+async function typing(
+  { url, token, script }: Site,
+  typists: number,
+  seconds: number,
+  perSecond: number,
+): Promise<Session> {
   const keys = Math.ceil(seconds * perSecond);
-  const script = writeScript(0, 1_000 * WEAR_PAGE_KB, SESSIONS * Math.ceil(keys / typists));
   const openPage = async (_: unknown, number: number): Promise<() => Promise<void>> => {
     const echoes = new EventEmitter();
     const tab = await openRawClient(url, `pages/${number}?token=${token}`, () => echoes.emit("echo"));
