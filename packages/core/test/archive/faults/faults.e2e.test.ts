@@ -1,6 +1,6 @@
 /** The seeded fault test of the archive. `TEST_SEEDS="$(seq 3 20)"` selects other seeds. */
 import { it } from "vitest";
-import { Run } from "./run.ts";
+import { checkSeed } from "./run.ts";
 
 const SEEDS = process.env["TEST_SEEDS"]?.match(/\d+/g)?.map(Number) ?? [1, 2];
 
@@ -9,7 +9,6 @@ it.for(SEEDS)(
   async (seed, test) => {
     const steps = [];
     test.onTestFailed(() => console.error(`Replay with TEST_SEEDS=${seed}. The steps were:\n${steps.join("\n")}`));
-    const run = await Run.start(seed, (step) => steps.push(step));
-    await run.all();
+    await checkSeed(seed, (step) => steps.push(step));
   },
 );

@@ -26,8 +26,9 @@ export async function startBucket(random) {
     async interruptedUrl(reads) {
       const own = await PoorLine.to(double.endpoint);
       const { promise: interrupted, resolve } = Promise.withResolvers();
+      let readsLeft = reads;
       own.onRequest = (text) => {
-        if (!/^GET [^ ?]*\/(log|piece)\//.test(text) || --reads !== 0) return;
+        if (!/^GET [^ ?]*\/(log|piece)\//.test(text) || --readsLeft !== 0) return;
         own.become("silent");
         resolve();
       };

@@ -64,7 +64,7 @@ export class PoorLine {
 
   #pass(bytes) {
     this.#freeAtMs = Math.max(this.#freeAtMs, performance.now()) + bytes / SLOW_BYTES_PER_MS;
-    return new Promise((resolve) => setTimeout(resolve, this.#freeAtMs - performance.now()));
+    return new Promise((resolve) => setTimeout(resolve, Math.max(0, this.#freeAtMs - performance.now())));
   }
 
   #dropAll() {

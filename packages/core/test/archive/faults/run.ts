@@ -17,7 +17,12 @@ const MINUTE_MS = 60_000;
 /** Longer than the pause before an erasure's second pass, and too short for retention to remove any word. */
 const AFTER_ERASURE_MS = 20 * MINUTE_MS;
 
-export class Run {
+export async function checkSeed(seed, note) {
+  const run = await Run.start(seed, note);
+  await run.all();
+}
+
+class Run {
   readonly #random;
   readonly #location;
   readonly #sites;
