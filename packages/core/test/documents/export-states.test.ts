@@ -6,7 +6,7 @@ import { expect, it } from "vitest";
 import * as Y from "yjs";
 import { LONG, seeds } from "@yarrow/testing/rounds";
 import { exportStates } from "../../src/backup/export-documents.ts";
-import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";
+import { rootsEqual, settle, startPeer, temporaryFolder, until } from "../peers.ts";
 import { connectClient, connectSynced } from "../stock-client.ts";
 
 async function site(options = {}) {
@@ -92,6 +92,8 @@ it("[MOV1] a repeated copy keeps later work on both sides, and reaches the targe
   await expect
     .poll(async () => (await fresh.keptEdits()).map(({ name }) => name))
     .toEqual(["deleted there", "recreated there"]);
+  // Their marks follow in the background, and move the cursor too.
+  await settle(fresh, follower);
   const cursor = fresh.cursor();
   await copy(old, fresh);
   expect(fresh.cursor()).toBe(cursor);
