@@ -21,6 +21,8 @@ const GOES_BEYOND_IMPORTS = /import\.meta|process\.cwd|child_process|worker_thre
 const NAMES_PAGES = /\.md["`$]|["`/]docs["`/]|llms\.txt/;
 /** The library's modules that load files without importing them, each with the folders of those files. */
 const LOADED_FOLDERS: Readonly<Record<string, readonly string[]>> = {
+  // It loads only the installed `ws`.
+  "packages/core/src/base/network/ws-library.ts": [],
   "packages/core/src/base/threads/thread-files.ts": ["packages/core/src/threads/"],
   "packages/core/src/http/console-page.ts": ["apps/console/", "packages/ui/"],
 };
