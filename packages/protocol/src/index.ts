@@ -121,6 +121,7 @@ export { encodeWith } from "./encode-with.ts";
 export type { PartialUpdate } from "./decode-partial.ts";
 export { beginsDemotionReply, decodePartial } from "./decode-partial.ts";
 export type { Deflated, Kept, KeptUpdate, Remainder } from "./transfer-message.ts";
+export { REPORTED_WRITERS_MAX } from "./search-progress.ts";
 export type { SearchMarks, SearchProgress } from "./search-progress.ts";
 export type { StatementRange } from "./version-7-fields.ts";
 export { STATEMENT_HASH_BYTES, STATEMENT_HASHES_MAX, STATEMENT_RANGES_MAX } from "./version-7-fields.ts";

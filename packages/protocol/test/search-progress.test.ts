@@ -9,12 +9,13 @@ it.each([
   ["digest", ""],
   ["beat", toHex(root)],
 ])("[CNF35] the search marks of a %s follow the bytes that earlier versions read", (type, rootHex) => {
-  const message = { ...SAMPLES[type], progress: { position: 9, conflicts: 7, authors: 0, root } };
+  const writer = "ab".repeat(16);
+  const message = { ...SAMPLES[type], progress: { position: 9, conflicts: 7, authors: 0, awaited: [writer], root } };
   const encoded = encodeMessage(message);
-  expect(toHex(encoded)).toBe(`${GOLDEN[type]}0a090209${rootHex}`);
+  expect(toHex(encoded)).toBe(`${GOLDEN[type]}0a09020901${writer}${rootHex}`);
   expect(decodeMessage(encoded)).toEqual(message);
 });
 
 it("[CNF35] a search mark before the start of the log is refused", () => {
-  expect(() => decodeMessage(fromHex(`${GOLDEN.digest}0a090a00`))).toThrow("before the start of the log");
+  expect(() => decodeMessage(fromHex(`${GOLDEN.digest}0a090a0000`))).toThrow("before the start of the log");
 });

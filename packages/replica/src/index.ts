@@ -26,7 +26,7 @@ export type { ReplicaDocument, ReplicaOptions } from "./replica.ts";
 export { Replica } from "./replica.ts";
 export { decodeToken } from "./lag/token.ts";
 export type { LagStatus, LinkLagStatus } from "./lag/lag-status.ts";
-export type { AwaitedWriters, OtherWritersStore, WriterId } from "./searches/other-writers.ts";
+export type { AwaitedWriters, OtherWritersStore } from "./searches/other-writers.ts";
 export type { Searches } from "./searches/search-reports.ts";
 export type { Neighbour, NeighbourStore } from "./sites/site-list.ts";
 export type { PeerHealth, SitesStatus } from "./sites/site-status.ts";

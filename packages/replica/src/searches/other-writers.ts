@@ -2,14 +2,11 @@
  * The writers whose searches this one relies on. Only the writer that took an edit knows whether it was made offline, and a
  * writer that catches up gets merged states, in which it cannot find every conflict. They are stored, because one may stay away.
  */
-import type { PeerId, ProcessId } from "@yarrow/protocol";
+import type { PeerId } from "@yarrow/protocol";
 import type { ArrivalSequence } from "../store.ts";
 
-/** A writer without a link to this one is known only by the process in its broadcasts. */
-export type WriterId = PeerId | ProcessId;
-
 /** Each writer whose search is awaited, with our log position after the last content that depends on it. */
-export type AwaitedWriters = ReadonlyMap<WriterId, ArrivalSequence>;
+export type AwaitedWriters = ReadonlyMap<PeerId, ArrivalSequence>;
 
 export interface OtherWritersStore {
   /** Undefined if this peer has never been a writer with a link to another writer. */
@@ -18,16 +15,17 @@ export interface OtherWritersStore {
   write(awaited: AwaitedWriters): void;
 }
 
-/** Further writers share one entry, which ends only with its history. */
+/** Stands for writers that are too many to name. No peer has a link to it, so it is awaited until its history expires. */
+export const FURTHER_WRITERS = "0".repeat(32) as PeerId;
+
 const AWAITED_MAX = 256;
-const FURTHER_WRITERS = "0".repeat(32) as PeerId;
 /** The store may await more than is needed. These two keep most commits from changing it. */
 const STORED_AHEAD_ROWS = 1_000;
 const STORE_RELEASES_MS = 10_000;
 
 export class OtherWriters {
   readonly #store: OtherWritersStore;
-  readonly #awaited = new Map<WriterId, ArrivalSequence>();
+  readonly #awaited = new Map<PeerId, ArrivalSequence>();
   #stored: AwaitedWriters | undefined;
   #releasesStoredAt = Number.NEGATIVE_INFINITY;
 
@@ -51,7 +49,7 @@ export class OtherWriters {
   }
 
   /** Call it before the content is committed. */
-  add(id: WriterId, through: ArrivalSequence): void {
+  add(id: PeerId, through: ArrivalSequence): void {
     const fits = this.#awaited.has(id) || this.#awaited.size < AWAITED_MAX;
     const key = fits ? id : FURTHER_WRITERS;
     this.#awaited.set(key, through);
@@ -59,7 +57,7 @@ export class OtherWriters {
   }
 
   /** `doneThrough` gives the position up to which a writer no longer has to be awaited. */
-  release(doneThrough: (id: WriterId) => ArrivalSequence): void {
+  release(doneThrough: (id: PeerId) => ArrivalSequence): void {
     for (const [id, through] of this.#awaited) if (through <= doneThrough(id)) this.#awaited.delete(id);
   }
 
@@ -70,7 +68,7 @@ export class OtherWriters {
   }
 
   #save(): void {
-    const ahead = ([id, through]: [WriterId, ArrivalSequence]): [WriterId, ArrivalSequence] => {
+    const ahead = ([id, through]: [PeerId, ArrivalSequence]): [PeerId, ArrivalSequence] => {
       const stored = this.#stored?.get(id) ?? 0;
       return [id, through <= stored ? stored : through + STORED_AHEAD_ROWS];
     };

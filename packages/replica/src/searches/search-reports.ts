@@ -6,19 +6,19 @@
  * 2. A mark moves only to a position at which the roots were equal, and which the sender's mark has reached.
  * 3. A follower that is linked with writers needs the reports of all of them.
  * 4. A follower passes on its own marks, and vouches beyond them only for the rows that it had as a writer.
- * 5. A writer vouches for content from other writers only once they have searched it too.
+ * 5. A writer vouches for content from other writers only once all that it came through have searched it too.
  * 6. Each writer records only its own users, so one that has met another writer vouches for no authors.
  */
-import type { ProcessId, SearchMarks, SearchProgress } from "@yarrow/protocol";
-import { equalBytes } from "@yarrow/protocol";
+import type { PeerId, SearchMarks, SearchProgress } from "@yarrow/protocol";
+import { equalBytes, REPORTED_WRITERS_MAX } from "@yarrow/protocol";
 import type { Link } from "../links/link.ts";
 import type { Links } from "../links/links.ts";
 import type { HighWater } from "../membership/high-water.ts";
 import type { SetTree } from "../set-tree/set-tree.ts";
 import type { ArrivalSequence, Store } from "../store.ts";
 import { EqualPositions } from "./equal-positions.ts";
-import { OtherWriters } from "./other-writers.ts";
-import type { OtherWritersStore, WriterId } from "./other-writers.ts";
+import { FURTHER_WRITERS, OtherWriters } from "./other-writers.ts";
+import type { OtherWritersStore } from "./other-writers.ts";
 
 /** The part of the peer that searches. It is called during a step. */
 export interface Searches {
@@ -50,6 +50,8 @@ interface LinkState {
   /** The other peer's latest marks, as positions in our log. Undefined until they have reached an equal position. */
   conflicts?: ArrivalSequence | undefined;
   authors?: ArrivalSequence | undefined;
+  /** The writers on whose searches those marks depend. */
+  awaited?: readonly PeerId[];
   lastBeat?: { readonly at: number; readonly progress: SearchProgress };
 }
 
@@ -79,15 +81,12 @@ export class SearchReports {
     if (isBetweenWriters(link)) this.#own?.others.noteLink();
   }
 
-  /** Call when content from this link has been staged. `origin` is the process that has broadcast it. */
-  received(link: Link, origin: ProcessId = link.processId!): void {
-    if (this.#own === undefined || !isBetweenWriters(link)) return;
-    const { links, highWater } = this.#parts;
-    const source = origin === link.processId ? link : links.open().find(({ processId }) => processId === origin);
-    this.#own.others.add(source?.peerId ?? origin, highWater.own + 1);
+  /** Call when content from this link has been staged. */
+  received(link: Link): void {
+    if (isBetweenWriters(link)) this.#own?.others.add(link.peerId!, this.#parts.highWater.own + 1);
   }
 
-  /** A follower is told what this peer vouches for, and a writer what it has done itself. */
+  /** A follower is told what this peer vouches for, and a writer what it has done itself and whom it awaits. */
   forDigest(link: Link): SearchProgress | undefined {
     if (this.#own === undefined || (!link.beatsOut && link.hello?.role !== "writer")) return undefined;
     const { searches, others } = this.#own;
@@ -95,7 +94,8 @@ export class SearchReports {
     const { conflicts, authors } = link.beatsOut ? this.#vouch(done, searches, others) : done;
     const position = this.#parts.store.lastSequence();
     const root = this.#parts.tree.root();
-    return { position, root, conflicts: Math.min(conflicts, position), authors: Math.min(authors, position) };
+    const awaited = link.beatsOut ? [] : this.#namedTo(link, others);
+    return { position, root, conflicts: Math.min(conflicts, position), authors: Math.min(authors, position), awaited };
   }
 
   /** Most beats carry no report. */
@@ -118,8 +118,9 @@ export class SearchReports {
     state.equal.add(progress.position, highWater.own);
     state.conflicts = state.equal.ours(progress.conflicts);
     state.authors = state.equal.ours(progress.authors);
+    state.awaited = progress.awaited;
     if (link.beatsIn) this.#advance(link, this.#own.searches);
-    else this.#release(this.#own.others);
+    this.#release(this.#own.others);
   }
 
   /** Commits the marks, so that a crash after a confirmed demotion does not lose them. Call when nothing is staged. */
@@ -149,8 +150,9 @@ export class SearchReports {
     const own = searches.ownThrough();
     this.#release(others);
     const marks = searches.marks();
+    const byOthers = this.#searchedBy(this.#awaited(others));
     return {
-      conflicts: Math.max(marks.conflicts, Math.min(done.conflicts, own, this.#searchedByOthers(others))),
+      conflicts: Math.max(marks.conflicts, Math.min(done.conflicts, own, byOthers)),
       authors: Math.max(marks.authors, others.exist ? 0 : Math.min(done.authors, own)),
     };
   }
@@ -159,25 +161,33 @@ export class SearchReports {
     if (others.awaited.size === 0) return;
     // No promotion can search rows that have expired.
     const expired = this.#parts.store.prunedThrough();
-    const byWriters = this.#searchedBy(this.#writers());
-    others.release((id) => Math.max(expired, Math.min(byWriters, this.#searchedByPeer(id))));
+    others.release((id) => Math.max(expired, this.#searchedBy([id])));
   }
 
-  /** Guard 5. A repair does not say who took its edits, and neither does a copied database, so all linked writers count. */
-  #searchedByOthers({ awaited }: OtherWriters): ArrivalSequence {
-    const writers = this.#writers();
-    const areKnown = writers.every((link) => this.#state(link).conflicts !== undefined);
-    if (awaited.size === 0 && areKnown) return Number.POSITIVE_INFINITY;
-    return Math.min(this.#searchedBy(writers), ...Array.from(awaited.keys(), (id) => this.#searchedByPeer(id)));
+  /** A copied database does not say who took its edits, so a linked writer is also awaited until its first report. */
+  #awaited(others: OtherWriters): PeerId[] {
+    const unheard = this.#writers().filter((link) => this.#state(link).conflicts === undefined);
+    return [...new Set([...others.awaited.keys(), ...unheard.map((link) => link.peerId!)])];
   }
 
-  #searchedByPeer(id: WriterId): ArrivalSequence {
-    const links = this.#parts.links.open().filter(({ peerId, processId }) => id === peerId || id === processId);
-    return links.length === 0 ? 0 : this.#searchedBy(links);
+  #namedTo(link: Link, others: OtherWriters): PeerId[] {
+    const named = this.#awaited(others).filter((id) => id !== link.peerId);
+    return named.length > REPORTED_WRITERS_MAX ? [FURTHER_WRITERS] : named;
   }
 
-  #searchedBy(links: readonly Link[]): ArrivalSequence {
-    return Math.min(...links.map((link) => this.#state(link).conflicts ?? 0));
+  /** Guard 5. The position that these peers have searched, and those that they await. 0 if one has no link. */
+  #searchedBy(peers: readonly PeerId[]): ArrivalSequence {
+    const needed = new Set(peers);
+    let searched = Number.POSITIVE_INFINITY;
+    for (const id of needed) {
+      const links = this.#parts.links.open().filter(({ peerId }) => peerId === id);
+      if (links.length === 0) return 0;
+      for (const { conflicts = 0, awaited = [] } of links.map((link) => this.#state(link))) {
+        searched = Math.min(searched, conflicts);
+        for (const further of awaited) needed.add(further);
+      }
+    }
+    return searched;
   }
 
   #writers(): Link[] {

@@ -131,7 +131,7 @@ export class Replication {
       catalog.joinFence(staged, [broughtMark(entry.incarnation)]);
     if (changed) {
       link.progressAt = now;
-      this.#parts.searches.received(link, message.origin);
+      this.#parts.searches.received(link);
     }
     if (!changed && !isOwed) return;
     const segments = usable.length === message.segments.length ? message.segments : usable;

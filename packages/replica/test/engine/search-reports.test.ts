@@ -300,13 +300,45 @@ describe("with several writers", () => {
     expect(unsearchedOf(standby)).toEqual(["late"]);
   });
 
-  it("[CNF36] it waits for a link to the writer whose live edits another one has relayed", () => {
+  it.each([
+    ["live", 1],
+    ["live", 2],
+    ["in a repair", 1],
+    ["in a repair", 2],
+  ])("[CNF36] it waits for an unlinked writer whose edits arrive %s through %i other writers", (way, between) => {
     const { scene, first, second, standby } = twoWriters("first");
-    const third = scene.writer([second]);
-    scene.run(2_000);
-    scene.write(third, "late", SETTLE_MS);
+    const farthest = scene.writer([between === 1 ? second : scene.writer([second])]);
+    scene.run(SETTLE_MS);
+    scene.pause(second, first, way !== "live");
+    farthest.searches.stick();
+    scene.write(farthest, "late");
+    scene.pause(second, first, false);
+    scene.run(2 * SETTLE_MS);
     expect(unsearchedOf(standby)).toEqual(["late"]);
-    scene.step(third, { type: "set-peers", peers: [first.url, second.url] });
+    farthest.searches.stuckAt = Infinity;
+    scene.run(2 * SETTLE_MS);
+    expect(unsearchedOf(standby)).toEqual([]);
+  });
+
+  it.each([3, 12])("[CNF36] a site's follower waits for the searches of %i other sites behind the office", (count) => {
+    const { scene, second: office, standby } = twoWriters("first");
+    const sites = Array.from({ length: count }, () => scene.writer([office]));
+    scene.run(SETTLE_MS);
+    const [stuck] = sites.slice(-1);
+    stuck.searches.stick();
+    for (const site of sites) scene.write(site, "late", 0);
+    scene.run(2 * SETTLE_MS);
+    expect(unsearchedOf(standby)).toEqual(["late"]);
+    stuck.searches.stuckAt = Infinity;
+    scene.run(2 * SETTLE_MS);
+    expect(unsearchedOf(standby)).toEqual([]);
+  });
+
+  it("[CNF36] three linked writers that have each other's edits do not wait for each other", () => {
+    const { scene, first, second, standby } = twoWriters("first");
+    const third = scene.writer([first, second]);
+    scene.run(2_000);
+    for (const writer of [first, second, third]) scene.write(writer, "late", 0);
     scene.run(SETTLE_MS);
     expect(unsearchedOf(standby)).toEqual([]);
   });
@@ -324,7 +356,7 @@ describe("with several writers", () => {
     expect(first.searches.awaited.size).toBe(0);
   });
 
-  it("[CNF36] a copy of a writer's database waits for that writer's search", () => {
+  it.each([0, 1])("[CNF36] a copy of a writer's database waits for that writer's search, %i writers away", (away) => {
     const scene = new Scene();
     const giver = scene.writer();
     const copy = scene.writer([giver]);
@@ -335,7 +367,7 @@ describe("with several writers", () => {
     // The copy has no record of where its rows came from.
     const restarted = scene.writer([giver], { store: copy.store });
     scene.run(2_000);
-    const standby = scene.follower([restarted]);
+    const standby = scene.follower([away === 0 ? restarted : scene.writer([restarted])]);
     scene.run(SETTLE_MS);
     expect(unsearchedOf(standby)).toEqual(["late"]);
   });

@@ -1,9 +1,10 @@
 /** The other writers whose searches for conflicts this one relies on. It is kept in `meta`, so it rolls back with the log. */
-import type { AwaitedWriters, OtherWritersStore, WriterId } from "@yarrow/replica";
+import type { PeerId } from "@yarrow/protocol";
+import type { AwaitedWriters, OtherWritersStore } from "@yarrow/replica";
 import type { Connection } from "../connections/connection.ts";
 
 const KEY = "other_writers";
-const ENTRY = /([0-9a-f]{16,32}):(\d{1,15})/g;
+const ENTRY = /([0-9a-f]{32}):(\d{1,15})/g;
 
 export class OtherWritersRow implements OtherWritersStore {
   readonly #connection: Connection;
@@ -15,7 +16,7 @@ export class OtherWritersRow implements OtherWritersStore {
   read(): AwaitedWriters | undefined {
     const stored = this.#connection.query<[string]>("SELECT value FROM meta WHERE key = ?").get(KEY)?.[0];
     if (stored === undefined) return undefined;
-    return new Map(Array.from(stored.matchAll(ENTRY), ([, id, through]) => [id as WriterId, Number(through)]));
+    return new Map(Array.from(stored.matchAll(ENTRY), ([, id, through]) => [id as PeerId, Number(through)]));
   }
 
   write(awaited: AwaitedWriters): void {
