@@ -389,7 +389,8 @@ function describeDevices(devices: Figures): string {
   return `Each device follows one [collection](guides/collections.md), with a token of its own. An *idle* device has its own prefix. With
     *a selection each*, the devices select ${selections.records} records each from one prefix by an indexed field, and a backend changes
     ${formatCell(scaled(selections, scale).writesPerSecond)} records per second. With *one list*, all follow the same ${list.records} records, of which
-    ${list.writesPerSecond} change per second. The delay runs from the start of a write to each device that it concerns. These devices are simulated: they
+    ${list.writesPerSecond} change per second. In both loads, one more record of the prefix is deleted every second, and one gets a conflict.
+    The delay runs from the start of a write to each device that it concerns. These devices are simulated: they
     send the client's requests with its pauses and timeouts, but decode nothing.
 
     The *editors* use Yarrow's client. Two tabs share a page, one tab in ten types five keys per second, and each also lists the pages of its
