@@ -1,9 +1,10 @@
 /** Retention removes a time from the archive while that time is being read. */
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, it, vi } from "vitest";
 import * as Y from "yjs";
+import { listContents } from "../../src/archive/contents.ts";
 import { clusterKey } from "../../src/archive/keys.ts";
 import { writeManifest } from "../../src/archive/manifest.ts";
 import { openObjectStore } from "../../src/archive/object-store/open-object-store.ts";
@@ -52,8 +53,8 @@ async function redirect(choose) {
   return url;
 }
 
-async function countRestored(url, timeMs, acceptDamage = false) {
-  const folder = join(temporaryFolder(), "restored");
+async function countRestored(url, timeMs, acceptDamage = false, parent = temporaryFolder()) {
+  const folder = join(parent, "restored");
   try {
     return (await restoreArchive({ url, folder, timeMs, acceptDamage }, unheardReport())).documents.alive;
   } catch (error) {
@@ -108,6 +109,28 @@ it.each(READERS)(
     await expect(read(url, at)).rejects.toMatchObject({ code: "YARROW_HISTORY_GONE" });
   },
 );
+
+it("[ARC42] a listing that lacks expired objects has the new earliest time", async () => {
+  const expiry = await recordExpiry();
+  const keysOf = ({ log, bases }) => [...log, ...bases].map(({ key }) => key);
+  const earlier = keysOf(await listContents(expiry.before));
+  const outcomes = await outcomesOf(expiry, async (url) => {
+    const contents = await listContents(await openObjectStore(url));
+    if (contents.sinceMs > expiry.at) return "expired";
+    return earlier.every((key) => keysOf(contents).includes(key)) ? "whole" : "partial";
+  });
+  expect(outcomes).toEqual(["expired", "whole"]);
+});
+
+it("[ARC42] a restore that accepts damage checks the earliest time again after it has read", async () => {
+  const { before, after, at } = await recordExpiry();
+  const lost = { key: "manifest/lost", fromMs: 0 };
+  await writeManifest(after, new AgingArchive().keys, { clusterId: CLUSTER_ID, lost: [lost] }, signal);
+  const parent = temporaryFolder();
+  const hasBegun = () => readdirSync(parent).length > 0;
+  const url = await redirect((prefix) => (prefix === "about/" && !hasBegun() ? before : after));
+  await expect(countRestored(url, at, true, parent)).rejects.toMatchObject({ code: "YARROW_HISTORY_GONE" });
+});
 
 it("[ARC42] a restore of the latest state is whole, whenever retention runs", async () => {
   const outcomes = await outcomesOf(await recordExpiry(), (url) => countRestored(url, undefined));
