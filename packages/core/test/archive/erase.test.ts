@@ -1,5 +1,5 @@
 /** A document is taken out of an archive, whatever time it is of. */
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, it } from "vitest";
@@ -134,4 +134,15 @@ it("[ARC10] all clients of an erased document stay fenced when its objects are m
   await storage.remove(log.map(({ key }) => key));
   const { fence } = await readDocument(new ArchiveReader(storage), "private", Infinity);
   expect(fence).toEqual(new Set(writers.map(({ clientID }) => clientID)));
+});
+
+it("[ARC43] an erasure removes what a killed upload has left in a folder", async () => {
+  const folder = join(temporaryFolder(), "archive");
+  const peer = await startPeer({ cluster: "test", archive: { url: pathToFileURL(folder).href } });
+  await write(peer, "private", "the secret");
+  await archived(peer);
+  const leftover = "0123456789abcdef";
+  writeFileSync(join(folder, ".partial", leftover), "the secret");
+  await peer.erase("private");
+  expect(readdirSync(join(folder, ".partial"))).not.toContain(leftover);
 });
