@@ -1,4 +1,5 @@
 /** Three embedded peers on loopback, and the faults that can happen to them. */
+import { randomUUID } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -62,6 +63,8 @@ export class Sites {
   /** The folder of the archive that all sites reach, even during an outage. */
   readonly archive;
   readonly skippedSearches = new SkippedSearches();
+  /** Sites keep dialling former ports, which a concurrent test may have taken. They must not join its cluster. */
+  readonly #cluster = randomUUID();
   readonly #options;
   readonly #onStart;
   readonly #features = new Set<Features>();
@@ -222,7 +225,7 @@ export class Sites {
     site.host = await createPeer({
       log: () => {},
       data: site.folder,
-      cluster: "faults",
+      cluster: this.#cluster,
       listen: "127.0.0.1:0",
       peers: others.map(({ host }) => host.url),
       discovery: false,

@@ -1,5 +1,6 @@
 /** Two writers and a follower, each in a process of its own, which share an archive and a clock. */
 import { fork } from "node:child_process";
+import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { rmSync } from "node:fs";
 import { onTestFinished, vi } from "vitest";
@@ -78,7 +79,8 @@ export class Sites {
   constructor(url, spaces) {
     this.spaces = spaces ?? [undefined];
     this.#options = {
-      cluster: "faults",
+      // Sites keep dialling former ports, which a concurrent test may have taken.
+      cluster: randomUUID(),
       listen: "127.0.0.1:0",
       discovery: false,
       durability: "normal",
