@@ -49,7 +49,7 @@ export const PLAN = [
     name: "traffic",
     command: "links --only traffic",
     small: "--small",
-    needs: ["couchdb", "curl", "ip", "nsenter"],
+    needs: ["couchdb", "curl", "ip", "nft", "nsenter"],
     minutesMax: 11,
     sharing: "background",
   },
