@@ -24,6 +24,7 @@ interface List {
 
 export const SELECTED_FIELD = "technician";
 const LOAD_TIMEOUT_MS = 120_000;
+const FINISHED_TOGETHER = 50;
 
 export class Fleet implements Disposable {
   readonly lists: readonly List[];
@@ -55,18 +56,14 @@ export class Fleet implements Disposable {
     await onAllConnections(others, ({ list, user }) => this.#open(peers, list, user, this.#devices[list.users[0]!]));
   }
 
-  /** A further record enters each selection and leaves it. From then on, its device asks for the ends of records. */
+  /**
+   * A further record enters each selection and leaves it. From then on, its device asks for the ends of records. It first
+   * catches up on those since its last poll, so the devices go in groups, and have caught up before the measurement.
+   */
   async finishOneEach(peer: ServingPeer): Promise<void> {
     const selections = this.lists.filter(({ where }) => where !== undefined);
-    for (const isFinished of [false, true]) {
-      const records = selections.map((list) => {
-        const name = `${list.prefix}finished-${list.users[0]}`;
-        this.expect(list, name);
-        return { name, value: isFinished ? { [SELECTED_FIELD]: "nobody" } : list.where! };
-      });
-      await this.#deployment.write(peer, records);
-      await waitUntil(() => this.missing === 0, { timeoutMs: LOAD_TIMEOUT_MS, describe: () => "the finished visits" });
-    }
+    for (let at = 0; at < selections.length; at += FINISHED_TOGETHER)
+      await this.#finishOne(peer, selections.slice(at, at + FINISHED_TOGETHER));
     this.takeDelays();
   }
 
@@ -97,6 +94,18 @@ export class Fleet implements Disposable {
     this.#devices[user] = device;
     await waitUntil(() => device.isLoaded, { timeoutMs: LOAD_TIMEOUT_MS, describe: () => `a first load of ${prefix}` });
     assert.equal(device.records, records.length);
+  }
+
+  async #finishOne(peer: ServingPeer, selections: readonly List[]): Promise<void> {
+    for (const isFinished of [false, true]) {
+      const records = selections.map((list) => {
+        const name = `${list.prefix}finished-${list.users[0]}`;
+        this.expect(list, name);
+        return { name, value: isFinished ? { [SELECTED_FIELD]: "nobody" } : list.where! };
+      });
+      await this.#deployment.write(peer, records);
+      await waitUntil(() => this.missing === 0, { timeoutMs: LOAD_TIMEOUT_MS, describe: () => "the finished visits" });
+    }
   }
 
   #arrived(user: number, name: string): void {
