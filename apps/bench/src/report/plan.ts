@@ -50,7 +50,8 @@ export const PLAN = [
     command: "links --only traffic",
     small: "--small",
     needs: ["couchdb", "curl", "ip", "nft", "nsenter"],
-    minutesMax: 11,
+    // It repeats each measurement that has a handshake, up to four times.
+    minutesMax: 18,
     sharing: "background",
   },
   {
