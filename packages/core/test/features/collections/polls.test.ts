@@ -129,6 +129,26 @@ describe("a waiting selection", () => {
     expect(await device.answer).toMatchObject({ names: ["a/new"], ended });
   });
 
+  it("[DEV4] catches up on ends without a read of the records that never ended", async () => {
+    const { peer, pull, now } = await startWithDevices();
+    await peer.writeRecords(recordsOf({ "a/deleted": {}, "a/erased": {}, "a/reused": {}, "a/earlier": {} }));
+    await peer.delete("a/earlier");
+    const since = await now();
+    await peer.writeRecords(recordsOf({ "a/erased": { step: 1 }, "a/new": {} }));
+    await peer.delete("a/deleted");
+    await peer.erase("a/erased");
+    await peer.delete("a/reused");
+    await peer.writeRecords(recordsOf({ "a/reused": { step: 1 } }));
+    const reads = vi.spyOn(SqliteStore.prototype, "readDocument");
+    expect((await pull({ since, ends: "only" }).answer).ended).toEqual([
+      { name: "a/deleted", incarnation: 2 },
+      { name: "a/erased", incarnation: 2 ** 20 },
+      { name: "a/reused", incarnation: 3 },
+    ]);
+    expect(reads).toHaveBeenCalledWith("a/deleted");
+    expect(reads).not.toHaveBeenCalledWith("a/new");
+  });
+
   it.each(["during", "before"])("[DEV3] wakes for a conflict %s its poll only if it has the record", async (when) => {
     const { peer, pull } = await startWithDevices();
     await peer.writeRecords(recordsOf({ "a/job": { crew: "other" } }));

@@ -17,11 +17,12 @@ interface ChangedNames {
   readonly isFull: boolean;
 }
 
-/** It does not move the reader. It ends with the page that reaches the limit. */
+/** It does not move the reader. It ends with the page that reaches the limit, which counts rows of any incarnation. */
 export async function changedNames(
   feed: ChangeFeed,
   reader: FeedReader,
   mayContinue: () => Promise<boolean>,
+  incarnationMin = 0,
 ): Promise<ChangedNames> {
   const names = new Map<string, ArrivalSequence>();
   const scout = { ...reader };
@@ -29,7 +30,8 @@ export async function changedNames(
   do {
     await feed.synced();
     const { rows, end, isLast } = feed.nextPage(scout);
-    for (const { name, sequence } of rows) {
+    for (const { name, sequence, incarnation } of rows) {
+      if (incarnation < incarnationMin) continue;
       names.delete(name);
       names.set(name, sequence);
     }

@@ -4,6 +4,9 @@ import { readRows } from "../list-rows.ts";
 import { changedNames, cursorLost, resume } from "./changed-names.ts";
 import type { Ends, PullContext, Remembered } from "./pull-request.ts";
 
+/** From this incarnation on, a document has ended under the name. */
+const FIRST_END = 2;
+
 export async function* checkRemembered(context: PullContext, { names }: Remembered): AsyncGenerator<PullLine> {
   const served = names.filter((name) => context.names.has(name));
   yield { records: [], ended: await endedAmong(context, served), cursor: "" };
@@ -12,7 +15,8 @@ export async function* checkRemembered(context: PullContext, { names }: Remember
 /** After too many changes, it is cheaper for the device to list its names, as it does when its cursor is lost. */
 export async function* listEnds(context: PullContext, { since }: Ends): AsyncGenerator<PullLine> {
   const { reader } = resume(context, since);
-  const { names, isFull } = await changedNames(context.feed, reader, () => context.turns.pause().then(() => true));
+  const mayContinue = (): Promise<boolean> => context.turns.pause().then(() => true);
+  const { names, isFull } = await changedNames(context.feed, reader, mayContinue, FIRST_END);
   if (isFull) throw cursorLost();
   yield { records: [], ended: await endedAmong(context, [...names.keys()]), cursor: "" };
 }
@@ -20,6 +24,6 @@ export async function* listEnds(context: PullContext, { since }: Ends): AsyncGen
 async function endedAmong({ collections, turns }: PullContext, names: readonly string[]): Promise<PullLine["ended"]> {
   const ended: { name: string; incarnation: number }[] = [];
   for await (const rows of readRows(collections, names, turns))
-    for (const { name, incarnation } of rows) if (incarnation > 1) ended.push({ name, incarnation });
+    for (const { name, incarnation } of rows) if (incarnation >= FIRST_END) ended.push({ name, incarnation });
   return ended;
 }
