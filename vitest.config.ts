@@ -1,7 +1,7 @@
 /** Test runner configuration: projects, file order and timeouts. */
 import { spawnSync } from "node:child_process";
 import { availableParallelism } from "node:os";
-import { defineConfig } from "vitest/config";
+import { defaultExclude, defineConfig } from "vitest/config";
 import type { TestProjectInlineConfiguration } from "vitest/config";
 import { BaseSequencer } from "vitest/node";
 import type { TestSpecification } from "vitest/node";
@@ -134,5 +134,7 @@ function project(
   exclude: string[],
   options: TestProjectInlineConfiguration["test"] = {},
 ): TestProjectInlineConfiguration {
-  return { extends: true, test: { name, include, exclude, sequence: { groupOrder }, ...options } };
+  // A project's list replaces the default, without which every run would search all of `node_modules`.
+  const excluded = [...defaultExclude, ...exclude];
+  return { extends: true, test: { name, include, exclude: excluded, sequence: { groupOrder }, ...options } };
 }
