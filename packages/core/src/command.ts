@@ -60,6 +60,7 @@ export { formatKey, readPublicKey } from "./members/credentials.ts";
 export { parseInvitation, SIGN_IN_UNTOLD } from "./members/invitation.ts";
 export { recordKeysInUse, SIGN_IN_WITHDRAWN } from "./members/auth-keys.ts";
 export { messageOf } from "./base/errors/error-message.ts";
+export { createAgent } from "./base/network/racing-agent.ts";
 export { defaultAuthorities, readAuthorities, setDefaultAuthorities } from "./base/network/trusted-authorities.ts";
 export { ensureKeyFile, publicKeyOfFile } from "./members/key-file.ts";
 export { Owner } from "./members/owner.ts";

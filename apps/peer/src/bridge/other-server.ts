@@ -3,8 +3,7 @@
  * sends its SyncStep1 only to a new connection. A Hocuspocus server first needs a token and a document name, and sends
  * its SyncStep1 in reply to the client's.
  */
-import type { SecureContext } from "node:tls";
-import { HOCUSPOCUS, readHocuspocusFrame, tokenFrame, defaultAuthorities } from "@yarrow/core/command";
+import { HOCUSPOCUS, readHocuspocusFrame, tokenFrame, createAgent, defaultAuthorities } from "@yarrow/core/command";
 import * as decoding from "lib0/decoding";
 import * as encoding from "lib0/encoding";
 import { WebSocket } from "ws";
@@ -53,7 +52,7 @@ class YWebsocketConnection implements ServerConnection {
   constructor(address: string, events: ConnectionEvents) {
     this.#address = address;
     this.#events = events;
-    this.webSocket = new WebSocket(address, optionsFor(address));
+    this.webSocket = dial(address);
     this.webSocket.on("message", (frame: Buffer) => events.hear(frame));
   }
 
@@ -62,7 +61,7 @@ class YWebsocketConnection implements ServerConnection {
   }
 
   ask(): void {
-    const look = new WebSocket(this.#address, optionsFor(this.#address));
+    const look = dial(this.#address);
     look.on("error", () => undefined);
     listen(look, this.#events, (frame) => {
       if (look.readyState !== WebSocket.OPEN || readSyncFrame(frame)?.kind !== "question") return;
@@ -84,7 +83,7 @@ class HocuspocusConnection implements ServerConnection {
   constructor(url: string, name: string, events: ConnectionEvents) {
     this.#name = name;
     this.#events = events;
-    this.webSocket = new WebSocket(url, optionsFor(url));
+    this.webSocket = dial(url);
     const token = new URL(url).searchParams.get("token") ?? "";
     this.webSocket.on("open", () => {
       this.webSocket.send(tokenFrame(name, token));
@@ -153,6 +152,8 @@ function textOf(message: Uint8Array): string {
   return decoding.hasContent(decoder) ? decoding.readVarString(decoder) : "";
 }
 
-function optionsFor(url: string): typeof OPTIONS & { readonly secureContext?: SecureContext } {
-  return /^(?:wss|https):/i.test(url) ? { ...OPTIONS, secureContext: defaultAuthorities().context } : OPTIONS;
+function dial(url: string): WebSocket {
+  const isSecure = /^(?:wss|https):/i.test(url);
+  const agent = createAgent(isSecure, isSecure ? { secureContext: defaultAuthorities().context } : {});
+  return new WebSocket(url, { ...OPTIONS, agent }).once("close", () => agent.destroy());
 }

@@ -1,5 +1,6 @@
 /** Downloads an identity provider's JSON Web Key Set (RFC 7517), directly or through OpenID Connect discovery. */
 import type { JWK } from "jose";
+import { addressReasons } from "../base/network/address-race.ts";
 import { isLoopback } from "../base/network/host-port.ts";
 import type { Authorities } from "../base/network/trusted-authorities.ts";
 
@@ -9,7 +10,7 @@ export interface KeySetSource {
   readonly jwks: string | undefined;
 }
 
-/** For discovery and the key set together. It must stay below AUTHORIZE_TIMEOUT_MS, because a token may wait for it. */
+/** For discovery, and again for the key set. Together they must fit into AUTHORIZE_TIMEOUT_MS, because a token may wait. */
 const FETCH_TIMEOUT_MS = 5_000;
 const ANSWER_BYTES_MAX = 1024 * 1024;
 
@@ -24,8 +25,7 @@ export function addressProblem(address: string): string | undefined {
 
 /** Resolves to the listed keys, which may be none, or rejects with a message for the operator. */
 export async function fetchKeySet({ issuer, jwks }: KeySetSource, authorities: Authorities): Promise<readonly JWK[]> {
-  const signal = AbortSignal.timeout(FETCH_TIMEOUT_MS);
-  const get = (url: string): Promise<unknown> => getJson(url, authorities, signal);
+  const get = (url: string): Promise<unknown> => getJson(url, authorities);
   const url = jwks ?? (await discover(issuer, get));
   const keys = keysIn(await get(url));
   if (keys === undefined) throw new Error(`${url} lists no keys; jwks must be the address of a JWK Set`);
@@ -56,7 +56,8 @@ async function discover(issuer: string, get: (url: string) => Promise<unknown>):
 }
 
 /** Resolves to undefined if the body is not JSON. */
-async function getJson(url: string, authorities: Authorities, signal: AbortSignal): Promise<unknown> {
+async function getJson(url: string, authorities: Authorities): Promise<unknown> {
+  const signal = AbortSignal.timeout(FETCH_TIMEOUT_MS);
   let text: string;
   try {
     const response = await authorities.fetch(url, { signal, headers: { accept: "application/json, */*" } });
@@ -69,7 +70,9 @@ async function getJson(url: string, authorities: Authorities, signal: AbortSigna
     }
     text = await readText(response);
   } catch (error) {
-    const reason = signal.aborted ? `no response within ${FETCH_TIMEOUT_MS / 1_000} s` : reasonOf(error);
+    const reason = signal.aborted
+      ? `no response within ${FETCH_TIMEOUT_MS / 1_000} s${addressReasons(error)}`
+      : reasonOf(error);
     throw new Error(`${url}: ${reason}`, { cause: error });
   }
   try {

@@ -30,6 +30,7 @@ import {
   readResponse,
 } from "../base/network/signed-request.ts";
 import type { SignedEndpoint } from "../base/network/signed-request.ts";
+import { addressReasons } from "../base/network/address-race.ts";
 import { defaultAuthorities } from "../base/network/trusted-authorities.ts";
 import { hostOf, registerService } from "./auth-host.ts";
 import type { AuthHost, AuthService } from "./auth-host.ts";
@@ -183,7 +184,8 @@ class Application implements AuthService {
       return await this.#slots.run(send, queued);
     } catch (error) {
       if (response === undefined) throw overloaded();
-      throw response.aborted ? new NetworkError(`no response within ${RESPONSE_MS / 1_000} s`) : error;
+      if (!response.aborted) throw error;
+      throw new NetworkError(`no response within ${RESPONSE_MS / 1_000} s${addressReasons(error)}`);
     } finally {
       this.#requests -= 1;
     }

@@ -168,8 +168,10 @@ export const LINK_SETUP_MS_MAX = 60_000;
 /** Time after which peer TLS is tried again beside a plaintext link to a trusted key. It doubles up to the maximum. */
 export const PEER_TLS_RETRY_MS = 2_000;
 export const PEER_TLS_RETRY_MS_MAX = 3_600_000;
-/** When a host name has several addresses, the connection timeout for each but the last, unless dials are slow. */
-export const DIAL_ADDRESS_TIMEOUT_MS = 1_000;
+/** When a host name has several addresses, the delay after which the next is tried beside the earlier ones. */
+export const NEXT_ADDRESS_MS = 250;
+/** How long a repeated dial tries only the address whose turn it is. Lower: a near peer hides a distant one of its name. */
+export const DIAL_HEAD_START_MS = 1_000;
 
 /** Time that the other side has to answer a close frame before the socket is destroyed. */
 export const CLOSE_TIMEOUT_MS = 1_000;

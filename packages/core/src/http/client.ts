@@ -3,10 +3,12 @@
  * routes, so that commands start without loading the schemas.
  */
 import { request as requestPlain } from "node:http";
-import type { Agent, IncomingMessage, RequestOptions } from "node:http";
+import type { Agent, IncomingMessage } from "node:http";
 import { request as requestSecure } from "node:https";
 import { YarrowError } from "@yarrow/protocol";
 import type { YarrowErrorCode } from "@yarrow/protocol";
+import { AddressesError } from "../base/network/address-race.ts";
+import type { RacingRequestOptions } from "../base/network/racing-agent.ts";
 import { linesOf } from "../base/text/lines.ts";
 import type { RawBody, Route, StreamedBody } from "./route.ts";
 import type { Routes } from "./route-list.ts";
@@ -134,7 +136,7 @@ export class HttpClient {
     if (inQuery) search.set("name", name);
     const target = path.replace("{name}", () => (inQuery ? "" : encoded));
     const sent = bodyOf(body);
-    const options: RequestOptions = {
+    const options: RacingRequestOptions = {
       method,
       agent,
       host: hostname.replace(/^\[(.*)\]$/, "$1"),
@@ -147,11 +149,15 @@ export class HttpClient {
         ...headers,
       },
       signal,
+      connectSignal: signal,
     };
     return new Promise((resolve, reject) => {
       const request = protocol === "https:" ? requestSecure(options) : requestPlain(options);
       request.on("response", resolve);
-      request.on("error", (error) => reject(signal?.aborted === true ? signal.reason : lost(error)));
+      request.on("error", (error) => {
+        const isAborted = signal?.aborted === true && !(error instanceof AddressesError);
+        reject(isAborted ? signal.reason : lost(error));
+      });
       request.end(sent.bytes);
     });
   }

@@ -3,7 +3,6 @@
  * {@link HttpClient} in methods with the types of `Peer`.
  */
 import { Agent } from "node:http";
-import { Agent as SecureAgent } from "node:https";
 import type { ClientRequestArgs } from "node:http";
 import type { Socket } from "node:net";
 import path from "node:path";
@@ -19,6 +18,7 @@ import type { CompactReport, ReleaseReport } from "../api/peer.ts";
 import type { QueryOptions, QueryParams, QueryResult } from "../api/query.ts";
 import type { DocumentDetail, DocumentInfo, ListOptions, ShowOptions } from "../api/documents.ts";
 import type { LinkStatus, PeerStatus } from "../api/status.ts";
+import { createAgent } from "../base/network/racing-agent.ts";
 import { defaultAuthorities } from "../base/network/trusted-authorities.ts";
 import { shellQuote } from "../base/errors/shell-quote.ts";
 import { HttpClient } from "./client.ts";
@@ -53,8 +53,8 @@ export function connectUrl(url: string, token?: string, space?: string): Control
   const { protocol } = new URL(url);
   const agent =
     protocol === "https:"
-      ? new SecureAgent({ keepAlive: true, secureContext: defaultAuthorities().context })
-      : new Agent({ keepAlive: true });
+      ? createAgent(true, { keepAlive: true, secureContext: defaultAuthorities().context })
+      : createAgent(false, { keepAlive: true });
   const lost = (cause: Error): Error =>
     new YarrowError("YARROW_PEER_UNREACHABLE", `no peer responds at ${url}: ${cause.message}`, {
       cause,

@@ -10,12 +10,8 @@ import { connect } from "node:tls";
 import type { ConnectionOptions } from "node:tls";
 import { LINK_SUBPROTOCOL } from "@yarrow/protocol";
 import { ignoreSocketError } from "../base/network/http-messages.ts";
-import {
-  DIAL_ADDRESS_TIMEOUT_MS,
-  DIAL_TIMEOUT_MS,
-  LINK_SETUP_MS_MAX,
-  LINK_SOCKET_FRAME_BYTES_MAX,
-} from "../base/limits.ts";
+import { DIAL_TIMEOUT_MS, LINK_SETUP_MS_MAX, LINK_SOCKET_FRAME_BYTES_MAX } from "../base/limits.ts";
+import { addressReasons } from "../base/network/address-race.ts";
 import type { Authorities } from "../base/network/trusted-authorities.ts";
 import { WebSocket } from "../base/network/ws-library.ts";
 import { peerKeyOf } from "../members/peer-tls.ts";
@@ -95,7 +91,8 @@ export class Attempt {
     } catch (error) {
       this.#socket?.destroy();
       if (signal?.aborted) return { code: "CLOSED", reason: "this peer is stopping" };
-      const failure = this.#ended.signal.aborted ? TIMED_OUT : describeFailure(error as Error);
+      const { code, reason } = this.#ended.signal.aborted ? TIMED_OUT : describeFailure(error as Error);
+      const failure = { code, reason: reason + addressReasons(error) };
       return this.#awaitedProxy?.blame(failure) ?? failure;
     } finally {
       clearTimeout(this.#timer);
@@ -111,11 +108,10 @@ export class Attempt {
   async #connect(): Promise<void> {
     const { turn, timeoutMs = DIAL_TIMEOUT_MS, proxy, connected } = this.#options;
     const target = endpointOf(this.#url);
-    const addressMs = timeoutMs > DIAL_TIMEOUT_MS ? Math.ceil(timeoutMs / 2) : DIAL_ADDRESS_TIMEOUT_MS;
     this.#awaitedProxy = proxy;
     this.#timer = setTimeout(this.#giveUp, timeoutMs);
-    const tcp = connectInTurn(proxy?.address ?? target, turn, addressMs);
-    await this.#addLayer(tcp, "connect");
+    const tcp = await connectInTurn(proxy?.address ?? target, turn, this.#ended.signal);
+    this.#socket = tcp.on("error", ignoreSocketError);
     connected?.(tcp);
     clearTimeout(this.#timer);
     const answerMs = Math.min(ANSWER_FACTOR * timeoutMs, LINK_SETUP_MS_MAX);
@@ -128,13 +124,9 @@ export class Attempt {
     this.#awaitedProxy = undefined;
   }
 
-  async #addLayer(socket: Socket, ready: "connect" | "secureConnect"): Promise<void> {
-    this.#socket = socket.on("error", ignoreSocketError);
-    await once(socket, ready, { signal: this.#ended.signal });
-  }
-
-  #startTls(options: ConnectionOptions): Promise<void> {
-    return this.#addLayer(connect({ ...options, socket: this.#socket }), "secureConnect");
+  async #startTls(options: ConnectionOptions): Promise<void> {
+    this.#socket = connect({ ...options, socket: this.#socket }).on("error", ignoreSocketError);
+    await once(this.#socket, "secureConnect", { signal: this.#ended.signal });
   }
 
   #startWebTls(host: string): Promise<void> {

@@ -3,16 +3,18 @@ import { lookup } from "node:dns";
 import type { LookupAddress } from "node:dns";
 import { connect } from "node:net";
 import type { LookupFunction, Socket } from "node:net";
+import { DIAL_HEAD_START_MS } from "../base/limits.ts";
+import { raceAddresses } from "../base/network/address-race.ts";
 import type { HostPort } from "../base/network/host-port.ts";
 
-/** Starts connecting. `turn` counts the earlier dials, and each address but the last gets `addressTimeoutMs`. */
-export function connectInTurn(to: HostPort, turn: number, addressTimeoutMs: number): Socket {
-  return connect({
-    ...to,
-    noDelay: true,
+/** `turn` counts the earlier dials. Errors: those of {@link raceAddresses}. */
+export function connectInTurn(to: HostPort, turn: number, signal: AbortSignal): Promise<Socket> {
+  return raceAddresses({
+    host: to.host,
     lookup: lookupInTurn(turn),
-    autoSelectFamily: true,
-    autoSelectFamilyAttemptTimeout: addressTimeoutMs,
+    headStartMs: turn === 0 ? undefined : DIAL_HEAD_START_MS,
+    open: (lookup) => connect({ ...to, noDelay: true, lookup }),
+    signal,
   });
 }
 
@@ -36,9 +38,7 @@ function lookupInTurn(turn: number): LookupFunction {
   return (hostname, options, callback) => {
     lookup(hostname, { ...options, all: true }, (error, addresses) => {
       if (error !== null) return callback(error, []);
-      const ordered = inTurn(addresses, turn);
-      if (options.all === true) callback(null, ordered);
-      else callback(null, ordered[0]!.address, ordered[0]!.family);
+      callback(null, inTurn(addresses, turn));
     });
   };
 }

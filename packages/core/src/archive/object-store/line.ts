@@ -44,6 +44,8 @@ export interface AttemptPlan {
 }
 
 export interface Attempt {
+  /** A new connection has completed a handshake. Each takes a round trip, so the time for the answer begins again. */
+  connected(): void;
   /** The response has begun, and announces so many bytes. */
   answered(bytes: number): void;
   received(bytes: number): void;
@@ -121,6 +123,7 @@ export class Line {
     }
     this.#attempts.add(running);
     return {
+      connected: () => (running.leftMs = running.leftMsMax),
       answered: (bytes) => this.#answered(running, bytes),
       received: (bytes) => {
         running.leftMs = Math.min(running.leftMsMax, running.leftMs + bytes / TRICKLE_BYTES_PER_MS);

@@ -11,6 +11,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { AwsV4Signer } from "aws4fetch";
 import { abortWith } from "@yarrow/client/wire";
 import { YarrowError } from "@yarrow/protocol";
+import { addressReasons } from "../../base/network/address-race.ts";
 import { defaultAuthorities } from "../../base/network/trusted-authorities.ts";
 import type { TrustedRequest } from "../../base/network/trusted-authorities.ts";
 import { unlessAborted } from "../../base/concurrency/unless-aborted.ts";
@@ -186,6 +187,7 @@ export class S3Client {
       const response = await defaultAuthorities().fetch(url, {
         ...init,
         signal: late.signal,
+        onConnected: () => attempt.connected(),
       });
       const { status, headers, ok } = response;
       const tookMs = performance.now() - startedAt;
@@ -210,7 +212,7 @@ export class S3Client {
       };
     } catch (cause) {
       signal?.throwIfAborted();
-      const detail = late.signal.aborted ? "the request timed out" : explain(cause);
+      const detail = late.signal.aborted ? `the request timed out${addressReasons(cause)}` : explain(cause);
       const lateAfterMs = late.signal.aborted ? timeMs : undefined;
       const failure = unreachable(this.#host(), detail);
       return { failure, cause, retryAfterMs: 0, lateAfterMs, dateMs: Number.NaN };

@@ -96,7 +96,8 @@ export function describeStatus(status: number): string {
 function networkError(error: unknown): NetworkError {
   const { message, code = "" } = ((error as Error).cause ?? error) as NodeJS.ErrnoException;
   const isUntrusted = /SELF_SIGNED|UNABLE_TO_(?:VERIFY|GET_ISSUER)/.test(code);
-  return new NetworkError(isUntrusted ? `${message} (trust its CA with --tls-ca, option tls.ca)` : message || code);
+  const reason = isUntrusted ? `${message} (trust its CA with --tls-ca, option tls.ca)` : message || code;
+  return new NetworkError(reason, { cause: error });
 }
 
 /** Decodes a secret as the Standard Webhooks libraries do, so that the application derives the same key. */

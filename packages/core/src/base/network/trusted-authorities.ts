@@ -14,7 +14,10 @@ import { Readable } from "node:stream";
 import tls from "node:tls";
 import type { SecureContext } from "node:tls";
 import { getEnvironmentData, setEnvironmentData } from "node:worker_threads";
+import { AddressesError } from "./address-race.ts";
 import { readCertificates } from "./certificate.ts";
+import { createAgent } from "./racing-agent.ts";
+import type { RacingRequestOptions } from "./racing-agent.ts";
 
 export interface TrustedRequest {
   readonly method?: string | undefined;
@@ -23,6 +26,8 @@ export interface TrustedRequest {
   readonly signal?: AbortSignal | undefined;
   /** Sends the request once more if the server has closed the idle connection that it reused. Default: for GET. */
   readonly isRepeatable?: boolean;
+  /** Called when a new connection is established, and again when its TLS handshake is complete. */
+  readonly onConnected?: () => void;
 }
 
 /** The key under which worker threads inherit the default CA file's certificates. */
@@ -41,7 +46,7 @@ export class Authorities {
   /** The PEM certificates from the operator's CA file. Pass them to the constructor in another thread. */
   readonly extra: readonly string[];
   #context: SecureContext | undefined;
-  #agent: https.Agent | undefined;
+  #agent: http.Agent | undefined;
 
   constructor(extra: readonly string[] = []) {
     this.extra = extra;
@@ -53,30 +58,38 @@ export class Authorities {
   }
 
   /** A keep-alive agent for `https.request`. It inherits the global agent's options, including Node's proxy settings. */
-  get agent(): https.Agent {
-    return (this.#agent ??= new https.Agent({ ...https.globalAgent.options, secureContext: this.context }));
+  get agent(): http.Agent {
+    return (this.#agent ??= createAgent(true, { ...https.globalAgent.options, secureContext: this.context }));
   }
 
   /**
    * Works like the global `fetch`, which cannot be given CAs, except that it neither follows redirects nor asks for
-   * compression. A network failure rejects with a TypeError whose `cause` is the socket's error.
+   * compression. A network failure rejects with a TypeError whose `cause` is the socket's error. So does an abort
+   * while several addresses are being tried, so that the caller can name them.
    */
   async fetch(
     address: string | URL,
-    { method = "GET", headers, body, signal, isRepeatable = method === "GET" }: TrustedRequest = {},
+    { method = "GET", headers, body, signal, isRepeatable = method === "GET", onConnected }: TrustedRequest = {},
   ): Promise<Response> {
     signal?.throwIfAborted();
     const url = new URL(address);
-    const options = {
+    const options: RacingRequestOptions = {
       method,
       signal,
+      connectSignal: signal,
       headers: { "user-agent": "yarrow", ...Object.fromEntries(new Headers(headers)) },
     };
-    const [protocol, pool] = url.protocol === "https:" ? [https, this.agent] : [http, http.globalAgent];
+    const isSecure = url.protocol === "https:";
+    const [protocol, pool] = isSecure ? [https, this.agent] : [http, plainAgent()];
     const send = (agent: http.Agent): Promise<IncomingMessage> =>
       new Promise((resolve, reject) => {
         const request = protocol.request(url, { ...options, agent });
         let isAnswered = false;
+        request.on("socket", (socket) => {
+          if (onConnected === undefined || request.reusedSocket) return;
+          if (!socket.connecting) onConnected();
+          socket.once("connect", onConnected).once("secureConnect", onConnected);
+        });
         request.on("response", (answer) => {
           isAnswered = true;
           resolve(answer);
@@ -85,20 +98,21 @@ export class Authorities {
           const wasIdle = request.reusedSocket && !isAnswered && CLOSED_CODES.has(error.code ?? "");
           if (!isRepeatable || !wasIdle) return reject(error);
           // The pool's other connections may be just as old, so the second attempt opens its own.
-          resolve(send(new protocol.Agent({ ...(pool as https.Agent).options, keepAlive: false })));
+          resolve(send(createAgent(isSecure, { ...(pool as https.Agent).options, keepAlive: false })));
         });
         request.end(body);
       });
     try {
       return toResponse(await send(pool), method);
     } catch (cause) {
-      signal?.throwIfAborted();
+      if (!(cause instanceof AddressesError)) signal?.throwIfAborted();
       throw new TypeError("fetch failed", { cause });
     }
   }
 }
 
 let threadDefault: Authorities | undefined;
+const plainAgents = new WeakMap<http.Agent, http.Agent>();
 
 /** The machine's CAs plus those in a PEM or DER file. Errors: YARROW_CONFIG_INVALID. */
 export function readAuthorities(file: string): Authorities {
@@ -117,6 +131,15 @@ export function defaultAuthorities(): Authorities {
 export function setDefaultAuthorities(authorities: Authorities): void {
   threadDefault = authorities;
   setEnvironmentData(INHERITED, [...authorities.extra]);
+}
+
+/** An agent with the global agent's options. If the program has installed one of another class, such as a proxy's, it stays. */
+function plainAgent(): http.Agent {
+  const { globalAgent } = http;
+  if (globalAgent.constructor !== http.Agent) return globalAgent;
+  const agent = plainAgents.get(globalAgent) ?? createAgent(false, (globalAgent as https.Agent).options);
+  plainAgents.set(globalAgent, agent);
+  return agent;
 }
 
 function machineRoots(): readonly string[] {

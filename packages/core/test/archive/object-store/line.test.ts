@@ -41,6 +41,15 @@ test("[ARC90] a request without an answer is late after the base timeout", () =>
   expect(deliver(begin(), 0, 60)).toBe(3);
 });
 
+test("[ARC90] each handshake of a new connection gives the answer its whole time again", () => {
+  const request = begin();
+  for (const handshakeSeconds of [2, 2]) {
+    expect(deliver(request, 0, handshakeSeconds)).toBeUndefined();
+    request.connected();
+  }
+  expect(deliver(request, 0, 60)).toBe(3);
+});
+
 test.each([
   { bytesPerSecond: 2_000, lateAfter: undefined },
   { bytesPerSecond: 100, lateAfter: 17 },
