@@ -298,7 +298,7 @@ export class LiveDocument implements DocumentHandle {
     }
     if (timeoutMs !== undefined) checkTimeout(timeoutMs);
     signal?.throwIfAborted();
-    this.#checkSilenced();
+    if (this.#isInTransaction) await this.#checkSilenced();
     if (this.#state === "closed") throw closedError(this.name);
     if (this.#refusal !== undefined) {
       const refusal = this.#refusal;
@@ -373,7 +373,6 @@ export class LiveDocument implements DocumentHandle {
   }
 
   #applyRemote(update: Uint8Array): void {
-    if (this.#checkSilenced()) return;
     try {
       this.admit?.(update);
     } catch (error) {
@@ -387,21 +386,25 @@ export class LiveDocument implements DocumentHandle {
     } finally {
       this.#applying = false;
     }
-    this.#checkSilenced();
+    if (this.#isInTransaction) void this.#checkSilenced();
+  }
+
+  /** Whether a transaction has begun, and Yjs has yet to call all its observers and listeners. */
+  get #isInTransaction(): boolean {
+    return this.#doc._transactionCleanups.length > 0;
   }
 
   /**
-   * Detects that a listener of the program threw inside Yjs, which then emits no more events. If so, replaces the Y.Doc
-   * and returns true.
+   * Replaces the Y.Doc if a listener of the program threw inside Yjs, which then never ends the transaction and emits no
+   * more events. A running transaction looks the same, so the check waits for a microtask, in which none can run.
    */
-  #checkSilenced(): boolean {
-    if (this.#state === "closed" || this.#doc._transaction !== null || this.#doc._transactionCleanups.length === 0)
-      return false;
-    const message = `an update listener of document ${this.name} threw, after which Yjs reports no more edits`;
+  async #checkSilenced(): Promise<void> {
+    await Promise.resolve();
+    if (this.#state === "closed" || !this.#isInTransaction) return;
+    const message = `a listener of document ${this.name} threw, after which Yjs reports no more edits`;
     this.#host.submit({ type: "detach", subscriber: this.#subscriber });
     this.#refusal ??= new YarrowError("YARROW_UPDATE_INVALID", message);
     this.#replace(this.#refusal);
-    return true;
   }
 
   #replace(reason: Error): void {

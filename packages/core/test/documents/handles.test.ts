@@ -224,6 +224,60 @@ describe("document handles", () => {
     await until(() => textOf(handle) === "x");
   });
 
+  describe.each([
+    "beforeAllTransactions",
+    "beforeTransaction",
+    "afterTransactionCleanup",
+    "update",
+    "updateV2",
+    "subdocs",
+  ] as const)("whose listener of %s throws", (event) => {
+    const addPage = (handle: DocumentHandle) => handle.doc.getMap("pages").set("page", new Y.Doc());
+    const fail = () => {
+      throw new Error("from the embedder");
+    };
+
+    it("[API310] reject `saved`, and go on with a new Y.Doc", async () => {
+      const peer = await startPeer();
+      const handle = await peer.open("n");
+      const replaced = replacedReason(handle);
+      handle.doc.on(event, fail);
+      expect(() => addPage(handle)).toThrow("from the embedder");
+      append(handle, "unreported");
+      await expect(handle.saved()).rejects.toThrow(/threw/);
+      await replaced;
+      append(handle, "x");
+      await handle.saved();
+      expect(textOf(await peer.open("n"))).toBe("x");
+    });
+
+    it("[API310] replace the Y.Doc at another writer's edit", async () => {
+      const peer = await startPeer();
+      const [handle, other] = [await peer.open("n"), await peer.open("n")];
+      const replaced = replacedReason(handle);
+      handle.doc.on(event, fail);
+      addPage(other);
+      expect((await replaced).message).toContain("threw");
+      expect(handle.doc.getMap("pages").has("page")).toBe(true);
+    });
+  });
+
+  it.each([
+    ["a transaction", (doc: Y.Doc, call) => doc.once("beforeTransaction", call)],
+    ["an observer", (doc: Y.Doc, call) => doc.getText("body").observe(call)],
+    ["an update listener", (doc: Y.Doc, call) => doc.on("update", call)],
+  ])("[API310] wait for the running edit if `saved` is called from %s", async (_, listen) => {
+    const peer = await startPeer();
+    const handle = await peer.open("n");
+    const { doc } = handle;
+    const saved = new Promise((resolve) => listen(doc, () => resolve(handle.saved())));
+    append(handle, "x");
+    await saved;
+    expect(handle.doc).toBe(doc);
+    expect(peer.status().store.logRows).toBe(1);
+    expect(textOf(await peer.open("n"))).toBe("x");
+  });
+
   it("do not send back what they were given, nor what Yjs tidies away twice", async () => {
     const peer = await startPeer();
     const handles = await Promise.all(Array.from({ length: 3 }, () => peer.open("n")));
