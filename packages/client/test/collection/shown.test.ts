@@ -79,6 +79,25 @@ it("[COL62] a patch that has grown old is concurrent with the record that arrive
   expect(new Set(notes)).toEqual(new Set(["before the sleep", "later"]));
 });
 
+it("[COL62] after the clock is set back, an earlier patch is concurrent with its record, and a later one is not", async () => {
+  const { peer } = await startSite([1, 2]);
+  const { pumps } = await loadPumps([peer], { where: { status: "running" } });
+  const release = holdRequests();
+  const now = Date.now.bind(Date);
+  const clock = vi.spyOn(Date, "now").mockImplementation(() => now() + 10 * EARLY_PATCH_MS);
+  onTestFinished(() => clock.mockRestore());
+  await pumps.patch("pumps/1", { note: "from a fast clock" });
+  clock.mockRestore();
+  await pumps.patch("pumps/2", { note: "new" });
+  await put(peer, "pumps/1", { note: "later" });
+  release();
+  await pumps.saved();
+  const notes = [(await stored(peer, "pumps/1")).note, ...(await hiddenValues(peer, "pumps/1"))];
+  expect(new Set(notes)).toEqual(new Set(["from a fast clock", "later"]));
+  expect((await stored(peer, "pumps/2")).note).toBe("new");
+  expect(await hiddenValues(peer, "pumps/2")).toEqual([]);
+});
+
 it.each(["stored rows", "another list", "a slow first sync"])(
   "[COL63] a script's calls apply to the peer's records despite %s, and list nothing",
   async (obstacle) => {

@@ -95,7 +95,9 @@ export class EarlyPatches {
 
   /** An old patch must not win over what others have written since. The clock only chooses a conflict, and orders nothing. */
   #mayReapply(first: Edit, origin: RowOrigin): boolean {
-    if (first.order < this.#context.environment.now() - EARLY_PATCH_MS) return false;
+    // A time in the future is from before the clock was set back, so the patch can have any age.
+    const ageMs = this.#context.environment.now() - (first.madeAt ?? first.order);
+    if (Math.abs(ageMs) > EARLY_PATCH_MS) return false;
     if (!first.isOnShownRecord) return true;
     // The user has meant the record on the screen, and no later one of its name.
     return origin === "peer" && isSameDocument(first, this.#edits.savedSnapshotOf(first.name));

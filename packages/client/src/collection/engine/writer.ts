@@ -214,6 +214,7 @@ export class Writer {
       ...change,
       id,
       order: Math.max(environment.now(), queue.lastOrder + 1),
+      ...(earlyPatch && { madeAt: environment.now() }),
       prefix,
     };
     if (!isPatch) return edit;

@@ -33,6 +33,8 @@ export interface Edit extends Source {
   readonly prefix?: string | undefined;
   /** The JSON of a patch that was made while its record may have been on the way. It is applied again to that record. */
   readonly earlyPatch?: string | undefined;
+  /** When an early patch was made. `order` is later if the clock has been set back. Releases before 0.15.0 lack it. */
+  readonly madeAt?: number | undefined;
   /** The JSON of the user's patches, if they were made on a record that no list was showing, or follow such an edit. */
   readonly written?: string | undefined;
   /** Set if an early patch is meant for whatever the peer has, as one for a name outside a loaded selection is. */
