@@ -173,7 +173,14 @@ async function listDocuments(url: string, options: ListOptions): Promise<ExitCod
   const { json, space, at, prefix = "", deleted = false } = options;
   const { listArchived } = await import("@yarrow/core");
   const bar = createProgressBar(json ?? false);
-  const onProgress = (done: number, total: number): void => bar.at("reading documents", done, total);
+  const onProgress = (done: number, total: number, waiting?: string): void => {
+    const stage = "reading documents";
+    if (waiting === undefined) bar.at(stage, done, total);
+    else
+      bar.say(
+        json ? JSON.stringify({ stage, done, total, waiting }) : `waiting for the archive: ${printable(waiting)}`,
+      );
+  };
   const documents = await listArchived(url, { space, at, prefix, deleted, onProgress }).finally(() => bar.end());
   if (json) await printJson({ documents });
   else {

@@ -12,6 +12,8 @@ import type { ObjectStore } from "./object-store/object-store.ts";
 export interface Contents {
   /** Undefined if the archive has no cluster marker, usually because it is empty. */
   readonly clusterId: ClusterId | undefined;
+  /** The archive's random ids. Peers that begin it together write one each, and releases before 0.15.0 write none. */
+  readonly ids: readonly string[];
   /** The earliest time that can be restored. Undefined if no peer has finished its first full copy. */
   readonly sinceMs: number | undefined;
   /** The markers that record that time. The oldest one applies. */
@@ -73,12 +75,14 @@ export async function listContents(storage: ObjectStore, signal?: AbortSignal): 
  */
 export async function listAbout(storage: ObjectStore, signal?: AbortSignal): Promise<Omit<Contents, "log" | "bases">> {
   const clusterIds = new Set<ClusterId>();
+  const ids: string[] = [];
   const since: { key: string; ms: number }[] = [];
   let keepsDeleted = false;
   for await (const { key } of storage.list("about/", undefined, signal)) {
     if (key === KEEP_DELETED_KEY) keepsDeleted = true;
     const about = readAboutKey(key);
     if (about.clusterId !== undefined) clusterIds.add(about.clusterId);
+    if (about.id !== undefined) ids.push(about.id);
     if (about.sinceMs !== undefined) since.push({ key, ms: about.sinceMs });
   }
   if (clusterIds.size > 1) {
@@ -91,7 +95,7 @@ export async function listAbout(storage: ObjectStore, signal?: AbortSignal): Pro
     );
   }
   const sinceMs = since.length === 0 ? undefined : Math.min(...since.map(({ ms }) => ms));
-  return { clusterId: [...clusterIds][0], sinceMs, since, keepsDeleted };
+  return { clusterId: [...clusterIds][0], ids, sinceMs, since, keepsDeleted };
 }
 
 export async function listBases(storage: ObjectStore, signal: AbortSignal | undefined): Promise<BaseObject[]> {

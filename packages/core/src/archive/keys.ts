@@ -8,6 +8,7 @@
  *   manifest/WRITTEN-PEER-BOOT-NUMBER                        a list of objects that must exist
  *   erased/DAY-NAME-FROM-UNTIL                               a note that these incarnations of a name are erased
  *   about/cluster-ID                                         the cluster that owns the archive
+ *   about/id-ID                                              tells this archive from another one in the same place
  *   about/since-TIME-PEER                                    the earliest time that can be restored
  *   about/keep-deleted                                       bases must keep deleted content
  *
@@ -177,10 +178,15 @@ export function isTracked(key: string): boolean {
   return key.includes(`${TRACKED}-`);
 }
 
-export function readAboutKey(key: string): { readonly clusterId?: ClusterId; readonly sinceMs?: number } {
-  const [, id, since] = /^about\/(?:cluster-([0-9a-f]{32})|since-(\d{13})-\w+)$/.exec(key) ?? [];
+export function readAboutKey(key: string): {
+  readonly clusterId?: ClusterId;
+  readonly id?: string;
+  readonly sinceMs?: number;
+} {
+  const [, cluster, id, since] = /^about\/(?:cluster-([0-9a-f]{32})|id-(\w+)|since-(\d{13})-\w+)$/.exec(key) ?? [];
   return {
-    ...(id === undefined ? {} : { clusterId: id as ClusterId }),
+    ...(cluster === undefined ? {} : { clusterId: cluster as ClusterId }),
+    ...(id === undefined ? {} : { id }),
     ...(since === undefined ? {} : { sinceMs: Number(since) }),
   };
 }

@@ -108,8 +108,11 @@ export async function listArchived(
     readonly at?: Date | number | undefined;
     readonly prefix?: string;
     readonly deleted?: boolean;
-    /** Called with the number of documents examined and an estimate of the total. */
-    readonly onProgress?: (done: number, total: number) => void;
+    /**
+     * Called with the number of documents examined and an estimate of the total. `waiting` is the reason if the listing has
+     * begun to wait for the archive.
+     */
+    readonly onProgress?: (done: number, total: number, waiting?: string) => void;
   } = {},
 ): Promise<PastDocumentInfo[]> {
   const { space, prefix = "" } = options;
@@ -119,7 +122,7 @@ export async function listArchived(
   const listed: PastDocumentInfo[][] = [];
   for (const replica of replicas) {
     if (replica !== holderOf(prefix) && !replica.startsWith(prefix)) continue;
-    const found = await listOne(spaceArchiveUrl(url, replica), options);
+    const found = await listOne(spaceArchiveUrl(url, replica), options, true);
     listed.push(found.filter(({ name }) => holderOf(name) === replica));
   }
   return listed.flat().sort((a, b) => compareNames(a.name, b.name));
@@ -142,15 +145,21 @@ async function chooseArchive(url: string, space: string | undefined): Promise<st
 async function listOne(
   url: string,
   options: NonNullable<Parameters<typeof listArchived>[1]>,
+  wasListed = false,
 ): Promise<PastDocumentInfo[]> {
   const { at, prefix = "", deleted = false, onProgress } = options;
-  const { storage, contents } = await openArchive(url);
+  let done = 0;
+  let total = 0;
+  const waiting = (reason: string | undefined): void => {
+    if (reason !== undefined) onProgress?.(done, total, reason);
+  };
+  const { storage, contents } = await openArchive(url, { waiting }, wasListed);
   const timeMs = at === undefined ? Infinity : Number(at);
   const listed: PastDocumentInfo[] = [];
-  let done = 0;
   for await (const documents of readDocuments(new ArchiveReader(storage), timeMs, { contents })) {
     done += documents.length;
-    onProgress?.(done, estimateTotal(done, documents.at(-1)!.key));
+    total = estimateTotal(done, documents.at(-1)!.key);
+    onProgress?.(done, total);
     for (const { name, rows } of documents) {
       if (!name.startsWith(prefix)) continue;
       const { incarnation, changedMs } = lastOf(rows, timeMs);

@@ -1,13 +1,14 @@
 /** Opens an existing archive for reading: its object store and a listing of its contents. */
 import { YarrowError } from "@yarrow/protocol";
 import type { ClusterId } from "@yarrow/protocol";
-import type { Report } from "../backup/progress.ts";
 import { SPACES_FOLDER, SPACES_LISTED_MAX, spaceNameProblem, UNLISTED } from "../scopes/space-name.ts";
-import { listContents } from "./contents.ts";
+import { listAbout, listContents } from "./contents.ts";
 import type { Contents } from "./contents.ts";
 import { readManifests } from "./manifest.ts";
 import { openObjectStore } from "./object-store/open-object-store.ts";
 import type { ObjectStore } from "./object-store/object-store.ts";
+import { archiveGone, PinnedStore } from "./object-store/pinned-store.ts";
+import type { Pin } from "./object-store/pinned-store.ts";
 import { WaitingStore } from "./object-store/waiting-store.ts";
 
 export interface OpenedArchive {
@@ -15,6 +16,13 @@ export interface OpenedArchive {
   readonly contents: Contents;
   /** Undefined if the objects that identify the cluster have been deleted. */
   readonly clusterId: ClusterId | undefined;
+}
+
+export interface OutageWatcher {
+  /** Called with the reason when the job begins to wait for the store, and without one when it continues. */
+  waiting(reason: string | undefined): void;
+  /** Returns a signal that ends the wait. */
+  signal?(): AbortSignal;
 }
 
 export interface ProbeArchive {
@@ -36,7 +44,9 @@ class NoArchiveError extends YarrowError {
 
 /** Resolves to undefined if nothing has been archived at the URL. Errors: those of {@link listContents}. */
 async function findArchive(storage: ObjectStore, signal?: AbortSignal): Promise<OpenedArchive | undefined> {
-  const contents = await listContents(storage, signal);
+  let contents = await listContents(storage, signal);
+  // A disk may have been mounted between the listings of the log and of the markers.
+  if (contents.log.length === 0 && contents.clusterId !== undefined) contents = await listContents(storage, signal);
   // The cluster marker is the oldest object, so a lifecycle rule deletes it first.
   const clusterId = contents.clusterId ?? (await readManifests(storage, signal)).clusterId;
   const isEmpty = clusterId === undefined && contents.log.length === 0 && contents.bases.length === 0;
@@ -53,17 +63,23 @@ export async function probeArchive({ url, timeoutMs }: ProbeArchive): Promise<Pr
 }
 
 /**
- * With `report`, the job waits out outages of the store after its first answer. Errors: YARROW_RESTORE_REFUSED if there is
- * no archive, and those of {@link listContents}.
+ * The returned store fails with YARROW_ARCHIVE_UNREACHABLE while the archive is gone. With `watcher`, the job waits out that
+ * and other outages after the store's first answer. `wasListed` means that the caller has just seen the archive, so the job
+ * waits from the start. Errors: YARROW_RESTORE_REFUSED if there is no archive, and those of {@link listContents}.
  */
-export async function openArchive(url: string, report?: Report): Promise<OpenedArchive> {
+export async function openArchive(url: string, watcher?: OutageWatcher, wasListed = false): Promise<OpenedArchive> {
   const direct = await openObjectStore(url);
-  const storage =
-    report === undefined
-      ? direct
-      : new WaitingStore(direct, { onWaiting: (error) => report.waiting(error?.message), signal: report.signal() });
+  const signal = watcher?.signal?.();
+  const waiting = (storage: ObjectStore, hasAnswered: boolean): ObjectStore =>
+    watcher === undefined
+      ? storage
+      : new WaitingStore(storage, { onWaiting: (error) => watcher.waiting(error?.message), signal, hasAnswered });
+  const anyObject: Pin = { isThere: (_, ended) => hasObject(direct, "", ended), emptyPrefixes: ["base/"] };
+  const storage = waiting(wasListed ? new PinnedStore(direct, anyObject) : direct, wasListed);
   const archive = await findArchive(storage);
-  if (archive !== undefined) return archive;
+  if (archive !== undefined) {
+    return { ...archive, storage: waiting(new PinnedStore(direct, pinOf(direct, archive.contents)), true) };
+  }
   const spaces = await archivedSpaces(storage);
   throw new NoArchiveError("YARROW_RESTORE_REFUSED", `there is no archive at ${storage.url}`, {
     hint:
@@ -73,6 +89,30 @@ export async function openArchive(url: string, report?: Report): Promise<OpenedA
   });
 }
 
+/** Recognizes an archive by markers that maintenance never removes. It never removes all of the data either. */
+function pinOf(storage: ObjectStore, first: Contents): Pin {
+  const hasMarkers = ({ ids, clusterId, sinceMs }: Omit<Contents, "log" | "bases">): boolean => {
+    if (first.ids.length > 0) return first.ids.some((id) => ids.includes(id));
+    // A peer that fills the emptied place writes the same cluster marker at once, but the time only with a full copy.
+    const hasCluster = first.clusterId === undefined || clusterId === first.clusterId;
+    return hasCluster && (first.sinceMs === undefined || sinceMs !== undefined);
+  };
+  const hadData = first.log.length + first.bases.length > 0;
+  return {
+    emptyPrefixes: first.bases.length === 0 ? ["base/"] : [],
+    async isThere(hasMissed, signal) {
+      if (!hasMarkers(await listAbout(storage, signal))) return false;
+      if (!hasMissed || !hadData) return true;
+      return (await hasObject(storage, "log/", signal)) || hasObject(storage, "base/", signal);
+    },
+  };
+}
+
+async function hasObject(storage: ObjectStore, prefix: string, signal?: AbortSignal): Promise<boolean> {
+  for await (const _ of storage.list(prefix, undefined, signal)) return true;
+  return false;
+}
+
 /**
  * Lists the replicas that have an archive at a peer's URL: `_unlisted`, then the spaces. Empty if no space has one.
  * Errors: those of {@link listContents}.
@@ -80,7 +120,11 @@ export async function openArchive(url: string, report?: Report): Promise<OpenedA
 export async function archivedReplicas(url: string): Promise<string[]> {
   const storage = await openObjectStore(url);
   const spaces = await archivedSpaces(storage);
-  return spaces.length === 0 || (await findArchive(storage)) === undefined ? spaces : [UNLISTED, ...spaces];
+  if (spaces.length === 0) return spaces;
+  const unlisted = await findArchive(storage);
+  // The listings also end if the archive disappears.
+  if (!(await hasObject(storage, `${SPACES_FOLDER}/${spaces[0]}/`))) throw archiveGone(storage);
+  return unlisted === undefined ? spaces : [UNLISTED, ...spaces];
 }
 
 /** Makes one request per space: it reads the first key, and then skips the rest of that space. */

@@ -175,6 +175,8 @@ const UNKNOWN = new Set(["NotImplemented", "MethodNotAllowed", "InvalidArgument"
 function readPage(bytes: Uint8Array, start: PageStart | undefined, prefix: string): Page {
   const xml = new TextDecoder().decode(bytes);
   if (!/<ListBucketResult[\s>]/.test(xml)) throw new Error("the response is not a bucket listing");
+  // A store may send status 200 and then fail, and a proxy may pass on the part that it has received as a whole response.
+  if (!/<\/ListBucketResult\s*>|<ListBucketResult[^>]*\/>/.test(xml)) throw new Error("the listing is cut off");
   const files = elementsOf(xml, "Contents").map((each) => ({
     key: textOf(each, "Key") ?? "",
     bytes: Number(textOf(each, "Size")),

@@ -12,7 +12,9 @@ export interface OutageOptions {
   /** Called with the error when the first call begins to wait, and without one when the last has stopped waiting. */
   readonly onWaiting: (error?: YarrowError) => void;
   /** Ends the calls that have no signal of their own. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
+  /** Set if the store has answered an earlier call of the same job. */
+  readonly hasAnswered?: boolean;
   readonly limitMs?: number;
   readonly pauseMs?: number;
 }
@@ -22,13 +24,14 @@ export class WaitingStore implements ObjectStore {
   readonly url: string;
   readonly #storage: ObjectStore;
   readonly #options: OutageOptions;
-  #hasAnswered = false;
+  #hasAnswered: boolean;
   #waitingCalls = 0;
 
   constructor(storage: ObjectStore, options: OutageOptions) {
     this.url = storage.url;
     this.#storage = storage;
     this.#options = options;
+    this.#hasAnswered = options.hasAnswered ?? false;
   }
 
   put(key: string, bytes: Uint8Array, signal = this.#options.signal): Promise<void> {

@@ -264,6 +264,17 @@ test("a response that is not a listing is not taken for an empty archive", async
   });
 });
 
+test("[ARC321] a listing that is cut off is an error", async () => {
+  const double = await startS3Double();
+  const storage = await openAt(double);
+  double.isLasting = true;
+  double.failures = [(response) => response.end("<ListBucketResult><IsTruncated>false</IsTruncated><Contents><Key>a")];
+  expect(await errorOf(storage.list("").next())).toMatchObject({
+    code: "YARROW_ARCHIVE_UNREACHABLE",
+    message: expect.stringContaining("cut off"),
+  });
+});
+
 test("[ARC94] a download and an upload that take many timeouts are sent once", LONG, async () => {
   const double = await startS3Double();
   const storage = await openAt(double, { retryPolicy: { ...HURRY, answerMs: 200 } });
