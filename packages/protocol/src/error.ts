@@ -385,7 +385,8 @@ export type YarrowErrorCode =
   | "YARROW_BACKUP_DAMAGED"
   /**
    * A backup or restore could not finish and left no files behind. The message gives the cause, such as permissions,
-   * disk space, or a write-ahead log that reached [`BACKUP_WAL_BYTES_MAX`](limits.md).
+   * disk space, or a write-ahead log that reached [`BACKUP_WAL_BYTES_MAX`](limits.md). It also reports a
+   * [doubtful backup](storage.md#doubtful-backups), which is kept.
    */
   | "YARROW_BACKUP_FAILED"
   /**

@@ -43,7 +43,7 @@ export const PROBLEMS = {
     title: "The authors of some edits are not recorded",
     remedy: "Run `yarrow quarantine list`. If the records are too large, continue in a copy made with `yarrow copy`.",
   },
-  /** The last scheduled backup failed, is overdue, or contains damaged rows. */
+  /** The last scheduled backup failed, is overdue, or is doubtful, for example because of damaged rows. */
   backup: {
     message: "a scheduled backup failed",
     title: "A scheduled backup failed",

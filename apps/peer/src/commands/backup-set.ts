@@ -6,11 +6,16 @@ import {
   assertNew,
   BACKUP_SET_INDEX,
   backupInSet,
+  doubtAbout,
+  doubtfulName,
   isBackupSet,
   listNames,
+  readSummary,
   replaceFile,
+  setAsideError,
   storedReplicas,
   syncFolder,
+  UNLISTED,
   YarrowError,
   restrictAccess,
   removeSync,
@@ -21,7 +26,8 @@ import { runAll } from "./each-space.ts";
 
 /**
  * Calls `write` for each replica in turn. The folder appears only when it is complete, and only then is an earlier
- * backup of that name removed. Errors: YARROW_BACKUP_EXISTS, YARROW_BACKUP_FAILED, and those of `write`.
+ * backup of that name removed. If one of the new files is doubtful, the earlier backup stays, and the whole set gets
+ * the name for doubtful backups. Errors: YARROW_BACKUP_EXISTS, YARROW_BACKUP_FAILED, and those of `write`.
  */
 export async function writeBackupSet<T>(
   folder: string,
@@ -37,13 +43,17 @@ export async function writeBackupSet<T>(
     restrictAccess(partial, "folder");
     const parts = await runAll(spaces, (space) => write(space, backupInSet(partial, space)));
     assertReplaceable(folder, force);
-    orFail(folder, () => {
+    const doubt = existsSync(folder) ? doubtAboutSet(partial, folder, spaces) : undefined;
+    const place = doubt === undefined ? folder : doubtfulName(folder);
+    if (place !== folder) assertReplaceable(place, force);
+    orFail(place, () => {
       replaceFile(join(partial, BACKUP_SET_INDEX), `${JSON.stringify({ spaces })}\n`);
-      if (existsSync(folder)) renameSync(folder, replaced);
-      renameSync(partial, folder);
+      if (existsSync(place)) renameSync(place, replaced);
+      renameSync(partial, place);
       syncFolder(dirname(folder));
       removeSync(replaced, { recursive: true, force: true });
     });
+    if (doubt !== undefined) throw setAsideError(folder, doubt);
     return parts;
   } finally {
     if (existsSync(partial)) removeSync(partial, { recursive: true });
@@ -59,6 +69,17 @@ export function backupOf(source: string, space: string | undefined): string {
   throw new YarrowError("YARROW_SPACE_UNKNOWN", `${source} has no backup of the space ${space}`, {
     hint: `It has ${listNames([...stored.keys()])}.`,
   });
+}
+
+/** `earlier` is a backup set, or one file from before the peer had spaces. */
+function doubtAboutSet(folder: string, earlier: string, spaces: readonly string[]): string | undefined {
+  for (const space of spaces) {
+    const summary = readSummary(backupInSet(folder, space));
+    const before = space === UNLISTED && !isBackupSet(earlier) ? earlier : backupInSet(earlier, space);
+    const doubt = summary === undefined ? "its file cannot be read" : doubtAbout(summary, readSummary(before));
+    if (doubt !== undefined) return `in ${space}, ${doubt}`;
+  }
+  return undefined;
 }
 
 /** Even `--force` removes no folder that holds anything but a backup set. */

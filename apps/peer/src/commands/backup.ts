@@ -1,6 +1,6 @@
 /** `yarrow backup`: backs up a running peer, or verifies an existing backup. */
 import { resolve } from "node:path";
-import { backupInSet, isBackupSet, listNames, storedReplicas, YarrowError } from "@yarrow/core/command";
+import { backupInSet, doubtAbout, isBackupSet, listNames, storedReplicas, YarrowError } from "@yarrow/core/command";
 import type { Part } from "@yarrow/core/command";
 import type { BackupManifest, BackupProgress } from "@yarrow/core";
 import { Option } from "commander";
@@ -10,6 +10,7 @@ import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { usageError } from "../failure.ts";
 import { onStopSignal } from "../signals.ts";
+import { note } from "../terminal/note.ts";
 import { ink, printable } from "../terminal/paint.ts";
 import { createProgressBar } from "../terminal/progress-bar.ts";
 import { count, formatBytes, formatNumber } from "../terminal/quantity.ts";
@@ -44,7 +45,7 @@ export function defineBackup(command: Command, end: (code: ExitCode) => void): v
         "The file appears only when it is complete. Use --verify to check an existing backup.",
     )
     .argument("<file>", "the backup file; it must not exist, unless --force or --verify is given", pathArgument)
-    .option("--force", "replace the file if it exists")
+    .option("--force", "replace the file if it exists, unless the new backup is doubtful")
     .addOption(
       new Option(
         "--rate <size>",
@@ -61,6 +62,7 @@ export function defineBackup(command: Command, end: (code: ExitCode) => void): v
 const lesson: readonly Block[] = [
   "The path is interpreted by this command. If the peer cannot write to that folder (in a container, or in a unit with a private /tmp), it writes the backup in its data folder and the command downloads it. That disk then needs the space too.",
   "For a peer with spaces, the backup is a folder with one file for each hosted space and one for the unlisted documents. `restore`, `export --from` and --verify accept that folder. With --space, the backup is one file.",
+  "A backup is doubtful if it is damaged, from an unfinished initial sync, or empty while the existing file is not. The exit code is then 1. An existing file is kept, and the new backup is saved as FILE.doubtful.",
   "With --json: the backup's manifest (BackupManifest in docs/reference/api.md), or {spaces[]} with one for each file.",
   "Ctrl-C cancels the backup and removes the partial file. Progress goes to stderr, as JSON lines with --json.",
   examples(
@@ -125,21 +127,26 @@ async function write(
     );
   try {
     const status = await statusOfHost(options);
-    if (status === undefined) return reportOf("written", path, await writeFile(options.space, resolve(path)));
+    if (status === undefined) return reportWritten(path, await writeFile(options.space, resolve(path)));
     return await writeBackupSet(resolve(path), replicasOf(status), force, async (space, file) => {
       signal.throwIfAborted();
       const final = backupInSet(path, space);
-      return reportOf(
-        "written",
-        final,
-        await writeFile(space, file, knowsUnlisted(status) ? resolve(final) : undefined),
-      );
+      return reportWritten(final, await writeFile(space, file, knowsUnlisted(status) ? resolve(final) : undefined));
     });
   } catch (error) {
     if (!(error instanceof YarrowError) || error.code !== "YARROW_PEER_NOT_RUNNING") throw error;
     const hint = `No backup was written. Copy a stopped peer's folder with \`cp -a\`, or run the peer. ${error.hint ?? ""}`;
     throw new YarrowError(error.code, error.message, { hint: hint.trim(), cause: error });
   }
+}
+
+/** A doubtful backup gets the requested name only if that was free. */
+function reportWritten(file: string, manifest: BackupManifest): Report {
+  const report = reportOf("written", file, manifest);
+  const doubt = doubtAbout(manifest);
+  if (doubt === undefined) return report;
+  note(printable(`the backup for ${file} is doubtful: ${doubt}`));
+  return { ...report, code: EXIT_CODES.failed };
 }
 
 function reportOf(word: string, file: string, manifest: BackupManifest): Report {
@@ -194,6 +201,7 @@ export function formatManifest(word: string, file: string, manifest: BackupManif
       `${formatBytes(database.bytes)}, ${count(rows.checked, "row")}, ${formatNumber(manifest.logRows)} of them in the log`,
     ],
     ...(documents.quarantined ? [["quarantined", ink(count(documents.quarantined, "document"), "red")] as const] : []),
+    ...(manifest.filling ? [["initial sync", ink("unfinished, so documents may be missing", "red")] as const] : []),
     ...(unreadable ? [["unreadable", ink(printable(listNames(unreadable)), "red")] as const] : []),
     ...(rows.damaged === 0 ? [] : [["damage", ink(damage, "red")] as const]),
   ]);

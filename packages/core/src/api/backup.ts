@@ -7,7 +7,10 @@ export interface BackupOptions {
   readonly onProgress?: ((progress: BackupProgress) => void) | undefined;
   /** The read rate limit. Default: {@link BACKUP_BYTES_PER_SECOND}. Infinity means no limit. */
   readonly maxBytesPerSecond?: number | undefined;
-  /** Replace an existing file. Default false. */
+  /**
+   * Replace an existing file. Default false. If the new backup is [doubtful](../storage.md#doubtful-backups), it is
+   * saved as `FILE.doubtful` instead, and the call rejects with YARROW_BACKUP_FAILED.
+   */
   readonly force?: boolean | undefined;
   /** The name to show in the log and in `status`, if the file will end up under another name. */
   readonly toldAs?: string | undefined;
@@ -55,6 +58,8 @@ export interface BackupManifest {
   };
   /** Up to 100 names whose content was already lost. Absent if there are none. */
   readonly unreadable?: readonly string[] | undefined;
+  /** Set if the peer had not finished its initial sync, so the backup may lack documents. */
+  readonly filling?: true | undefined;
   readonly logRows: number;
   /** The public keys for client authentication that the peer received with its invitation. */
   readonly signInKeys?: readonly string[] | undefined;

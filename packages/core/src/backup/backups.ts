@@ -12,10 +12,10 @@ import type { LogLine } from "../base/monitoring/log.ts";
 import type { Problems } from "../base/monitoring/problems.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 import type { BackupManifest, BackupOptions, BackupStatus, BackupSchedule, BackupProgress } from "../api/backup.ts";
+import { doubtfulName } from "./doubtful.ts";
 import { mayHold } from "./may-hold.ts";
 import { backupSlots, runBackup } from "./run-backup.ts";
 import { ScheduledBackups } from "./schedule.ts";
-import { readOrder } from "./verify-backup.ts";
 import type { WriteBackup } from "./write-backup.ts";
 
 type Held = Pick<SqliteStore, "folder" | "holdCheckpoints" | "readPeerId" | "searchMarks" | "syncs">;
@@ -27,6 +27,8 @@ interface BackupsParts {
   readonly ended: () => void;
   /** Whether the documents are still to arrive with the initial sync. */
   readonly isFilling: () => boolean;
+  /** Whether the initial sync is unfinished, even if clients no longer wait for it. */
+  readonly isUnsynced: () => boolean;
   readonly problems: Problems;
 }
 
@@ -39,6 +41,8 @@ export class Backups {
   #status: BackupStatus = { running: undefined, last: undefined, taken: 0, failures: 0, lastFailure: undefined };
   /** When the last backup was taken, on the monotonic clock. */
   #takenAt = 0;
+  /** The file that the last unscheduled backup was meant for. A doubtful backup is beside it, or beside its set. */
+  #requested: string | undefined;
   readonly #closing = new AbortController();
   /** Resolves when all requested backups have ended. Never rejects. */
   #current: Promise<unknown> = Promise.resolve();
@@ -54,7 +58,6 @@ export class Backups {
       peerId: parts.store.readPeerId(),
       backups: this,
       clock: () => Date.now(),
-      orderOf: readOrder,
       isFilling: parts.isFilling,
       problems: parts.problems,
     });
@@ -74,10 +77,13 @@ export class Backups {
     return { ...this.#status, last: { ...last, takenMs } };
   }
 
-  /** Returns the known backups (the scheduled ones and the last one) that may contain an erased document's content. */
+  /** Returns the known backups that may contain an erased document's content. */
   holding(name: string, erasure: Incarnation): string[] {
-    const { last } = this.#status;
-    const files = [...(this.#scheduled?.files() ?? []), ...(last === undefined ? [] : [last.file])];
+    const files = [
+      ...(this.#scheduled?.files() ?? []),
+      ...placesOf(this.#requested),
+      ...placesOf(this.#status.last?.file),
+    ];
     return [...new Set(files)].filter((file) => fs.existsSync(file) && mayHold(file, name, erasure)).toSorted();
   }
 
@@ -140,6 +146,8 @@ export class Backups {
     const { store, ended } = this.#parts;
     const { folder } = store;
     this.#status = { ...this.#status, running: { stage: "copy", done: 0, total: 0 } };
+    if (job.order === undefined) this.#requested = file;
+    const filling = this.#parts.isUnsynced() || undefined;
     const startedAt = performance.now();
     store.holdCheckpoints(true);
     let held = true;
@@ -151,7 +159,7 @@ export class Backups {
     const release = abortWith(cancelled, signal, this.#closing.signal);
     try {
       const manifest = await runBackup(
-        { kind: "write", folder, ...job },
+        { kind: "write", folder, filling, ...job },
         {
           signal: cancelled.signal,
           onProgress: (progress) => {
@@ -196,4 +204,10 @@ export class Backups {
       fields: { file, damaged, examples },
     });
   }
+}
+
+/** A backup, and the names of a doubtful one that was meant to replace it or its backup set. */
+function placesOf(file: string | undefined): string[] {
+  if (file === undefined) return [];
+  return [file, doubtfulName(file), path.join(doubtfulName(path.dirname(file)), path.basename(file))];
 }

@@ -12,6 +12,7 @@ import { messageOf } from "../base/errors/error-message.ts";
 import { openFile } from "../base/files/open-file.ts";
 import { syncFolder } from "../base/files/private-file.ts";
 import { assertNew } from "./assert-new.ts";
+import { doubtfulName, readSummary, reasonToSpare, setAsideError } from "./doubtful.ts";
 import type { BackupProgress } from "../api/backup.ts";
 
 /** The subfolder of the data folder where backups wait. */
@@ -141,7 +142,7 @@ export async function fetchBackup({ bytes, size, file, force, onProgress }: Fetc
   const partial = `${file}.${randomBytes(4).toString("hex")}.partial`;
   try {
     assertNew(file, force);
-    await using target = await openFile(partial, "wx", 0o600);
+    await using target = await openFile(partial, "wx+", 0o600);
     let done = 0;
     for await (const chunk of bytes) {
       await target.appendFile(chunk);
@@ -151,8 +152,12 @@ export async function fetchBackup({ bytes, size, file, force, onProgress }: Fetc
     if (done !== size) throw new Error("the download ended early");
     await target.sync();
     assertNew(file, force);
-    await renameAsync(partial, file);
+    const summary = readSummary(partial);
+    if (summary === undefined) throw new Error("the download is not a complete backup");
+    const doubt = reasonToSpare(file, summary);
+    await renameAsync(partial, doubt === undefined ? file : doubtfulName(file));
     syncFolder(path.dirname(file));
+    if (doubt !== undefined) throw setAsideError(file, doubt);
   } catch (error) {
     throw error instanceof YarrowError ? error : failed(`to ${file}`, error);
   } finally {

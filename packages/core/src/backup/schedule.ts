@@ -12,6 +12,7 @@
  *    ahead for a while would make every later backup look like the oldest.
  * 3. Waits use elapsed time. However the clock is changed, the next backup runs within one interval.
  * 4. A backup that is due during the initial sync waits for it. It would be the newest, and lack the documents.
+ * 5. Rotation never deletes the newest sound backup, however many doubtful ones follow it.
  */
 import fs from "node:fs";
 import path from "node:path";
@@ -24,6 +25,8 @@ import { TIMER_MS_MAX } from "../engine/loop.ts";
 import type { Problems } from "../base/monitoring/problems.ts";
 import { createPrivateFolder } from "../base/files/private-file.ts";
 import type { Backups } from "./backups.ts";
+import { doubtAbout, readSummary, summaryOf } from "./doubtful.ts";
+import type { BackupSummary } from "./doubtful.ts";
 import type { BackupSchedule } from "../api/backup.ts";
 
 export { BACKUP_EVERY_MS_MIN, BACKUPS_KEPT_MAX } from "./schedule-limits.ts";
@@ -37,8 +40,6 @@ interface ScheduleParts {
   readonly backups: Pick<Backups, "write" | "adopt">;
   /** Returns the wall-clock time in ms since the Unix epoch. */
   readonly clock: () => number;
-  /** Reads a backup's sequence number from its manifest. */
-  readonly orderOf: (file: string) => number;
   readonly isFilling?: () => boolean;
   readonly problems: Pick<Problems, "report" | "end">;
 }
@@ -53,8 +54,8 @@ const SECOND_MS = 1_000;
 
 export class ScheduledBackups {
   readonly #parts: ScheduleParts;
-  /** Sequence numbers by file. */
-  readonly #orders = new Map<string, number>();
+  /** By file. Undefined if it has no readable manifest. */
+  readonly #summaries = new Map<string, BackupSummary | undefined>();
   #timer: NodeJS.Timeout | undefined;
   #stopped = false;
   #prepared = false;
@@ -118,17 +119,20 @@ export class ScheduledBackups {
     if (this.#parts.isFilling?.() === true) return this.#wait(SECOND_MS);
     if (!this.#prepared) this.#prepare();
     const file = this.#newFile();
-    const order = Math.max(0, ...this.#orders.values()) + 1;
+    const order = Math.max(0, ...[...this.#summaries.keys()].map((known) => this.#orderOf(known))) + 1;
     const overdue = setTimeout(
       () => problems.report("backup", `${file} has not finished within two backup intervals`),
       Math.min(2 * schedule.everyMs, TIMER_MS_MAX),
     ).unref();
     try {
-      const { rows } = await backups.write(file, { maxBytesPerSecond: schedule.maxBytesPerSecond, order });
-      this.#orders.set(file, order);
-      await this.#rotate();
-      if (rows.damaged === 0) problems.end("backup");
-      else problems.report("backup", `${file} contains ${rows.damaged} rows that are damaged in the data folder`);
+      const manifest = await backups.write(file, { maxBytesPerSecond: schedule.maxBytesPerSecond, order });
+      this.#summaries.set(file, summaryOf(manifest));
+      const taken = await this.#list();
+      const sound = this.#newestSound(taken);
+      this.#rotate(taken, sound);
+      const doubt = doubtAbout(manifest, sound && this.#summaries.get(sound.file));
+      if (doubt === undefined) problems.end("backup");
+      else problems.report("backup", `${file} is doubtful: ${doubt}`);
     } catch (error) {
       // `Backups` has counted the failure. A backup cancelled by shutdown is not worth reporting.
       if (!this.#stopped) {
@@ -140,12 +144,28 @@ export class ScheduledBackups {
     this.#wait(this.#untilNext());
   }
 
-  async #rotate(): Promise<void> {
-    const { keep } = this.#parts.schedule;
-    for (const { file } of (await this.#list()).slice(0, -keep)) {
+  #rotate(taken: readonly TakenBackup[], sound: TakenBackup | undefined): void {
+    for (const { file } of taken.slice(0, -this.#parts.schedule.keep)) {
+      if (file === sound?.file) continue;
       removeSync(file, { force: true });
-      this.#orders.delete(file);
+      this.#summaries.delete(file);
     }
+  }
+
+  /** Judges each backup, oldest first, against the last sound one before it. */
+  #newestSound(taken: readonly TakenBackup[]): TakenBackup | undefined {
+    let sound: TakenBackup | undefined;
+    for (const backup of taken) {
+      const summary = this.#summaries.get(backup.file);
+      const earlier = sound && this.#summaries.get(sound.file);
+      if (summary !== undefined && doubtAbout(summary, earlier) === undefined) sound = backup;
+    }
+    return sound;
+  }
+
+  /** 0 if the backup is damaged, or from a release that stored no sequence number. */
+  #orderOf(file: string): number {
+    return this.#summaries.get(file)?.order ?? 0;
   }
 
   #slotOf(ms: number): number {
@@ -160,15 +180,13 @@ export class ScheduledBackups {
 
   /** Lists this peer's backups, oldest first. */
   async #list(): Promise<TakenBackup[]> {
-    const { orderOf } = this.#parts;
     const taken = this.#listNames();
     for (const { file } of taken) {
-      if (this.#orders.has(file)) continue;
-      this.#orders.set(file, orderOf(file));
+      if (this.#summaries.has(file)) continue;
+      this.#summaries.set(file, readSummary(file));
       await nextTurn();
     }
-    const known = ({ file }: TakenBackup): number => this.#orders.get(file) ?? 0;
-    return taken.toSorted((a, b) => known(a) - known(b) || a.takenMs - b.takenMs);
+    return taken.toSorted((a, b) => this.#orderOf(a.file) - this.#orderOf(b.file) || a.takenMs - b.takenMs);
   }
 
   #listNames(): TakenBackup[] {

@@ -86,16 +86,3 @@ export function assertSchema(file: string, { schema, version }: BackupManifest):
     { hint: `Use release ${version}, which wrote it, or a later one.` },
   );
 }
-
-/** Returns a backup's sequence number in its schedule, or 0 if it is damaged or from a release that stored none. */
-export function readOrder(file: string): number {
-  let descriptor: number | undefined;
-  try {
-    descriptor = openBackup(file);
-    return readManifest(file, descriptor).order ?? 0;
-  } catch {
-    return 0;
-  } finally {
-    if (descriptor !== undefined) fs.closeSync(descriptor);
-  }
-}

@@ -8,6 +8,7 @@
  * 2. The peer's commits never pay for the backup. The write-ahead log grows while the snapshot is held, and this thread
  *    checkpoints it before the peer's own checkpoints resume.
  * 3. The file gets its final name only after all of it is synced.
+ * 4. A doubtful backup replaces no file but the previous doubtful one.
  */
 import { randomBytes } from "node:crypto";
 import fs from "node:fs";
@@ -29,6 +30,7 @@ import { databaseFile } from "../store/database-file.ts";
 import { VERSION } from "../base/version.ts";
 import { assertNew } from "./assert-new.ts";
 import { checkRows } from "./check-rows.ts";
+import { doubtfulName, reasonToSpare, setAsideError } from "./doubtful.ts";
 import { dropFreePages } from "./drop-free-pages.ts";
 import { encodeManifest, HEADER_VERSIONS_AT, HEADER_VERSIONS_AT_REST, isSealed, MANIFEST_FORMAT } from "./manifest.ts";
 import type { BackupManifest } from "../api/backup.ts";
@@ -47,6 +49,8 @@ export interface WriteBackup {
   readonly bytesPerSecond: number;
   /** See `BackupManifest.order`. */
   readonly order?: number | undefined;
+  /** See `BackupManifest.filling`. */
+  readonly filling?: true | undefined;
 }
 
 /** The bytes copied per step. It is small because each step competes with the peer for the disk. */
@@ -67,12 +71,14 @@ export async function writeBackup(job: WriteBackup, report: Report): Promise<Bac
     });
     const manifest = seal(
       partial,
-      { takenMs, pageBytes, order: job.order, signInKeys: readKeysForBackup(job.folder) },
+      { takenMs, pageBytes, order: job.order, filling: job.filling, signInKeys: readKeysForBackup(job.folder) },
       report,
     );
     assertReplaceable(file, force);
-    renameSync(partial, file);
+    const doubt = reasonToSpare(file, manifest);
+    renameSync(partial, doubt === undefined ? file : doubtfulName(file));
     syncFolder(path.dirname(file));
+    if (doubt !== undefined) throw setAsideError(file, doubt);
     return manifest;
   } catch (error) {
     throw explain(error, file);
@@ -153,8 +159,12 @@ function seal(
     takenMs,
     pageBytes,
     order,
+    filling,
     signInKeys,
-  }: Pick<BackupManifest, "takenMs" | "order"> & { readonly pageBytes: number; readonly signInKeys: readonly string[] },
+  }: Pick<BackupManifest, "takenMs" | "order" | "filling"> & {
+    readonly pageBytes: number;
+    readonly signInKeys: readonly string[];
+  },
   report: Report,
 ): BackupManifest {
   const descriptor = fs.openSync(partial, "r+");
@@ -174,7 +184,8 @@ function seal(
       const rows = checkRows(copy, report);
       const times = { takenMs: Math.max(takenMs, readLastArrival(copy)), ...(order === undefined ? {} : { order }) };
       const signIn = signInKeys.length > 0 ? { signInKeys } : {};
-      manifest = { format: MANIFEST_FORMAT, ...times, version: VERSION, ...readFacts(copy), ...signIn, rows, database };
+      const facts = { ...readFacts(copy), ...(filling && { filling }) };
+      manifest = { format: MANIFEST_FORMAT, ...times, version: VERSION, ...facts, ...signIn, rows, database };
     } finally {
       copy.close();
     }

@@ -205,6 +205,7 @@ export class PeerServices {
       store,
       options,
       isFilling,
+      isUnsynced: () => !replica.initialSync.isComplete && !replica.initialSync.isUnhosted,
       problems: this.problems,
       ended: () => this.idle.postpone(),
     });

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, statSync } from "node:fs";
+import { createReadStream, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { LONG } from "@yarrow/testing/rounds";
@@ -49,4 +49,14 @@ it("[BAK18] a backup that comes only in part leaves no file", async () => {
   const fetched = fetchBackup({ bytes: half, size: 20, file, force: false, onProgress: undefined });
   await expect(fetched).rejects.toMatchObject({ code: "YARROW_BACKUP_FAILED" });
   expect(readdirSync(join(file, ".."))).toEqual([]);
+});
+
+it("[BAK330] a doubtful download is kept beside the file that it was to replace", async () => {
+  const [file, unsynced] = ["notes.backup", "unsynced.backup"].map((name) => join(temporaryFolder(), name));
+  await (await startPeer({ peers: ["ws://127.0.0.1:1"] })).backup(unsynced);
+  writeFileSync(file, "earlier");
+  const download = { bytes: createReadStream(unsynced), size: statSync(unsynced).size };
+  await expect(fetchBackup({ ...download, file, force: true, onProgress: undefined })).rejects.toThrow("initial sync");
+  expect(readFileSync(file, "utf8")).toBe("earlier");
+  expect((await verifyBackup(`${file}.doubtful`)).filling).toBe(true);
 });

@@ -7,7 +7,6 @@ import { beforeEach, describe, expect, it, vi } from "vitest";
 import { encodeManifest } from "../../src/backup/manifest.ts";
 import type { BackupManifest } from "../../src/api/backup.ts";
 import { BACKUP_EVERY_MS_MIN, BACKUPS_KEPT_MAX, ScheduledBackups } from "../../src/backup/schedule.ts";
-import { readOrder } from "../../src/backup/verify-backup.ts";
 import { checkOptions } from "../../src/peer/options.ts";
 import { Problems } from "../../src/base/monitoring/problems.ts";
 import type { LogLine } from "../../src/base/monitoring/log.ts";
@@ -20,11 +19,13 @@ beforeEach(() =>
   vi.useFakeTimers({ now: Date.parse("2026-11-22T10:20:00Z"), toFake: ["setTimeout", "clearTimeout", "Date"] }),
 );
 
-/** What the schedule looks for in a backup: where it stands in their order. */
-const writeOrder = (file: string, order?: number): void =>
-  writeFileSync(file, encodeManifest({ format: 1, order, database: { bytes: 0 } } as BackupManifest));
+const SOUND = { rows: { damaged: 0 }, documents: { alive: 5, deleted: 0, quarantined: 0 } };
 
-function schedule(folder: string, keep = 3, write?: (file: string) => Promise<void>) {
+/** What the schedule looks for in a backup: where it stands in their order, and whether it is sound. */
+const writeOrder = (file: string, order?: number, facts = SOUND): void =>
+  writeFileSync(file, encodeManifest({ format: 1, order, ...facts, database: { bytes: 0 } } as BackupManifest));
+
+function schedule(folder: string, keep = 3, write?: (file: string) => Promise<void>, facts = SOUND) {
   const lines: LogLine[] = [];
   const adopted: { readonly file: string; readonly takenMs: number }[] = [];
   const problems = new Problems((line) => void lines.push(line));
@@ -33,13 +34,12 @@ function schedule(folder: string, keep = 3, write?: (file: string) => Promise<vo
     peerId: PEER,
     backups: {
       write: async (file, options) => {
-        await (write ?? (async () => writeOrder(file, options?.order)))(file);
-        return { rows: { damaged: 0 } } as BackupManifest;
+        await (write ?? (async () => writeOrder(file, options?.order, facts)))(file);
+        return { ...facts, order: options?.order } as BackupManifest;
       },
       adopt: (last) => void adopted.push(last),
     },
     clock: Date.now,
-    orderOf: readOrder,
     problems,
   });
   return { scheduled, lines, adopted, problems };
@@ -161,6 +161,27 @@ describe("[BAK13] backups at fixed times", () => {
     expect(readdirSync(folder)).toHaveLength(1);
     expect(existsSync(join(folder, before[0] ?? ""))).toBe(false);
     scheduled.stop();
+  });
+
+  it.each([
+    ["damaged", { rows: { damaged: 1 } }],
+    ["initial sync", { filling: true }],
+    ["empty", { documents: { alive: 0, deleted: 0, quarantined: 0 } }],
+    ["quarantined", { documents: { alive: 5, deleted: 0, quarantined: 1 } }],
+  ])("[BAK331] the newest sound backup outlasts doubtful ones, also after a restart: %s", async (doubt, facts) => {
+    const folder = makeTemporaryFolder();
+    const runFor = async (count, written) => {
+      const { scheduled, problems } = schedule(folder, 2, undefined, written);
+      scheduled.start();
+      await hours(count);
+      scheduled.stop();
+      return { hours: readdirSync(folder).map((name) => name.slice(-14, -12)), problems: problems.all };
+    };
+    expect(await runFor(2, SOUND)).toEqual({ hours: ["11", "12"], problems: [] });
+    const problems = [{ part: "backup", detail: expect.stringContaining(doubt) }];
+    expect(await runFor(3, { ...SOUND, ...facts })).toMatchObject({ hours: ["12", "14", "15"], problems });
+    expect(await runFor(1, { ...SOUND, ...facts })).toMatchObject({ hours: ["12", "15", "16"], problems });
+    expect(await runFor(1, SOUND)).toEqual({ hours: ["16", "17"], problems: [] });
   });
 
   it("[BAK70] a backup that hangs is reported as a problem", async () => {
