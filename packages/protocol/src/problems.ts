@@ -25,7 +25,7 @@ export const PROBLEMS = {
   archive: {
     message: "the archive is failing or incomplete; changes are kept locally until it recovers",
     title: "The archive is failing or incomplete",
-    remedy: "Check the store and its credentials. Changes are kept locally until it recovers.",
+    remedy: "Check the store, its credentials and the line to it. Changes are kept locally until it recovers.",
   },
   /**
    * The keys of an identity provider cannot be fetched, the issuer file could not be reloaded, or the `authorize` hook

@@ -10,8 +10,8 @@ export type ArchiveReport =
   | { readonly kind: "gap" }
   /** A round of maintenance ended or waits. `failure` is set if it failed; it will be retried. */
   | { readonly kind: "maintenance"; readonly failure: string | undefined }
-  /** The object store has stopped answering pending requests, or has resumed. */
-  | { readonly kind: "silence"; readonly failure: string | undefined }
+  /** The object store has stopped answering pending requests or the archive has fallen behind, or that is over. */
+  | { readonly kind: "delay"; readonly failure: string | undefined }
   /** An audit found missing objects. `example` describes one of them. */
   | { readonly kind: "missing"; readonly objects: number; readonly example: string }
   /** This peer has uploaded everything that the archive lacked after a loss. */

@@ -112,8 +112,8 @@ export class Archiver {
   readonly #deduplication: DeduplicationIndex;
   readonly #audit: Audit;
   readonly #guard: ErasureGuard;
-  /** What the object store last said about an outage that its requests are still waiting out. */
-  #silence: string | undefined;
+  /** The last reported reason why uploads that have not failed are late. */
+  #delay: string | undefined;
   /** Missing objects that the current backfill makes up for. */
   #repairing: ReadonlySet<string> | undefined;
   /** Missing objects that no backfill has made up for yet, as of the last audit. */
@@ -137,6 +137,7 @@ export class Archiver {
   #hurriedThrough: ArrivalSequence = 0;
   /** The lanes that pause between two turns, each with the function that ends its pause. */
   readonly #pausedLanes = new Map<Lane, () => void>();
+  /** This archiver's share of the memory for batches. */
   #batchBytes = BATCH_BYTES;
   /** The lanes that wait for the next poll because they have nothing to do. */
   readonly #idleLanes: (() => void)[] = [];
@@ -202,9 +203,10 @@ export class Archiver {
     const periods = { keepMs, historyMs, turnMs: this.#delays.maintenanceMs };
     const maintenance = new Maintenance({ ...archive, ...periods, written, now: Date.now, hasChanged });
     signal.addEventListener("abort", () => this.#resumeLanes(true));
+    const startedAt = performance.now();
     const stopPolling = onInterval(this.#delays.turnMs, () => {
       this.#resumeIdleLanes();
-      this.#reportSilence();
+      this.#reportDelay(startedAt);
     });
     const leave = batches.join((share) => (this.#batchBytes = Math.max(BATCH_BYTES_MIN, BATCH_BYTES * share)));
     const loops = [
@@ -539,7 +541,7 @@ export class Archiver {
     );
     for (let from = 0; from < unarchived.length;) {
       const { rows, through } = this.#readWhole(unarchived, from);
-      await this.#put(rows, signal);
+      await this.#put(rows, signal, true);
       from = through;
     }
     this.erase(unerased);
@@ -562,7 +564,7 @@ export class Archiver {
     return withSnapshot(this.#snapshotFolder(), (store) => {
       const rows: ArchiveRow[] = [];
       let through = from;
-      for (let bytes = 0; through < unarchived.length && bytes < this.#batchBytes; through++) {
+      for (let bytes = 0; through < unarchived.length && bytes < this.#batchBytesMax(); through++) {
         const row = readWhole(store, unarchived[through]!);
         if (row === undefined) continue;
         rows.push(row);
@@ -574,14 +576,20 @@ export class Archiver {
 
   #read(whose: "own" | "others", after: ArrivalSequence, through: ArrivalSequence): ReturnType<typeof readTail> {
     if (after >= through) return { rows: [], through: after, isAll: true };
-    const range = { after, through, bytesMax: this.#batchBytes };
+    const range = { after, through, bytesMax: this.#batchBytesMax() };
     return withSnapshot(this.#snapshotFolder(), (store) => readTail(store, whose, range));
   }
 
-  async #put(rows: readonly ArchiveRow[], signal: AbortSignal): Promise<void> {
+  #batchBytesMax(): number {
+    return Math.min(this.#batchBytes, this.#parts.storage.uploadBytesMax?.() ?? Infinity);
+  }
+
+  /** After a failure, the lane reads its rows again, and so makes a smaller batch if the store needs that. */
+  async #put(rows: readonly ArchiveRow[], signal: AbortSignal, isBulk = false): Promise<void> {
     if (rows.length === 0) return;
     const key = this.#keys.log(rows);
-    const bytes = await this.#guard.begin().put(key, rows.toSorted(compareRows), signal);
+    const hints = { isBulk, isDivisible: rows.length > 1 };
+    const bytes = await this.#guard.begin().put(key, rows.toSorted(compareRows), signal, hints);
     this.#audit.written(key);
     this.#parts.report({ kind: "written", bytes });
   }
@@ -605,10 +613,15 @@ export class Archiver {
   }
 
   /** A lane reports only between its turns, and one large upload may take many minutes. */
-  #reportSilence(): void {
-    const failure = this.#parts.storage.silence?.();
-    if (failure !== this.#silence) this.#parts.report({ kind: "silence", failure });
-    this.#silence = failure;
+  #reportDelay(startedAt: number): void {
+    const { behindMs } = this.#delays;
+    const lateAt = performance.now() - behindMs;
+    // Rows of the previous run have waited only since the start.
+    const isBehind = startedAt <= lateAt && this.#ages.lastAt(lateAt) > Math.min(this.#mark.own, this.#mark.others);
+    const behind = `changes have been waiting for more than ${behindMs / 1_000} s; the line or the store is too slow for them`;
+    const failure = this.#parts.storage.silence?.() ?? (isBehind ? behind : undefined);
+    if (failure !== this.#delay) this.#parts.report({ kind: "delay", failure });
+    this.#delay = failure;
   }
 
   #report(): void {

@@ -22,7 +22,7 @@ import type { ArchiveRow } from "./archive-row.ts";
 import { listKeys } from "./contents.ts";
 import { NAME_HASH_DIGITS, noteKey, readNoteKey } from "./keys.ts";
 import type { ErasureNote } from "./keys.ts";
-import type { ObjectStore } from "./object-store/object-store.ts";
+import type { ObjectStore, UploadHints } from "./object-store/object-store.ts";
 
 const DAY_MS = 24 * 3_600_000;
 /** How long notes are kept, from the start of their day. It exceeds the longest upload. */
@@ -50,8 +50,13 @@ export interface GuardedJob {
   isSlow(): boolean;
   /** Whether the job began so long ago that a note may have come and gone during one of its uploads. */
   mayHaveMissedNotes(): boolean;
-  /** Uploads sorted rows without erased content, and resolves to the object's size. Errors: those of the store. */
-  put(key: string, rows: readonly ArchiveRow[], signal?: AbortSignal): Promise<number>;
+  /** See `ObjectStore.uploadBytesMax`. */
+  uploadBytesMax(): number;
+  /**
+   * Uploads sorted rows without erased content, and resolves to the object's size. Without `hints`, it is a bulk upload.
+   * Errors: those of the store.
+   */
+  put(key: string, rows: readonly ArchiveRow[], signal?: AbortSignal, hints?: UploadHints): Promise<number>;
 }
 
 export class ErasureGuard {
@@ -79,8 +84,9 @@ export class ErasureGuard {
     return {
       isSlow,
       mayHaveMissedNotes: () => this.#now() - startedMs >= NOTE_KEPT_MS - DAY_MS,
-      put: (key, rows, signal) => {
-        const upload = this.#upload({ storage, isSlow }, key, rows, signal);
+      uploadBytesMax: () => this.#storage.uploadBytesMax?.() ?? Infinity,
+      put: (key, rows, signal, hints = { isBulk: true }) => {
+        const upload = this.#upload({ storage, isSlow }, key, rows, signal, hints);
         this.#uploads.set(upload, rows);
         return upload.finally(() => this.#uploads.delete(upload));
       },
@@ -126,12 +132,14 @@ export class ErasureGuard {
     key: string,
     read: readonly ArchiveRow[],
     signal: AbortSignal | undefined,
+    hints: UploadHints,
   ): Promise<number> {
     if (isSlow()) await this.listNotes(storage, signal);
-    for (let rows = read; ;) {
+    for (let rows = read, isFirst = true; ; isFirst = false) {
       rows = rows.map((row) => (this.covers(row) ? withoutContent(row) : row));
       const bytes = encodeObject(rows);
-      await storage.put(key, bytes, signal);
+      // A repetition must replace the object that has arrived.
+      await storage.put(key, bytes, signal, isFirst ? hints : { ...hints, isDivisible: false });
       if (isSlow()) await this.listNotes(storage, signal).catch(unlessOfStore);
       if (!rows.some((row) => this.covers(row))) return bytes.length;
     }

@@ -70,7 +70,7 @@ export class PeerArchive {
   #incompleteSinceMs: number | undefined = Date.now();
   #threadFailure: string | undefined;
   #maintenanceFailure: string | undefined;
-  #silence: string | undefined;
+  #delay: string | undefined;
   #isClosed = false;
   /** Listeners for documents that have been erased from the archive. */
   readonly #erasing = new Set<(name: string, objects: number) => void>();
@@ -184,7 +184,7 @@ export class PeerArchive {
 
   #ended(failure: string | undefined): void {
     this.#threadFailure = failure;
-    this.#silence = undefined;
+    this.#delay = undefined;
     if (failure !== undefined) this.#updateProblem();
     if (!this.#isClosed) this.#restart.within(RESTART_MS);
   }
@@ -206,8 +206,8 @@ export class PeerArchive {
       log({ level: "error", message: "objects are missing from the archive", fields: { objects, example, hint } });
     } else if (report.kind === "repaired") {
       log({ level: "info", message: "uploaded the documents that were missing from the archive", fields: {} });
-    } else if (report.kind === "silence") {
-      this.#silence = report.failure;
+    } else if (report.kind === "delay") {
+      this.#delay = report.failure;
     } else if (report.kind === "maintenance") {
       this.#maintenanceFailure = report.failure && `merging or expiring old objects failed: ${report.failure}`;
     } else {
@@ -224,7 +224,7 @@ export class PeerArchive {
     const notRestored =
       name &&
       `the archive holds documents that this peer lacks, such as ${JSON.stringify(name)}; restore the archive into an empty folder and link the two peers`;
-    return this.#threadFailure ?? notRestored ?? this.#state?.failure ?? this.#silence ?? this.#maintenanceFailure;
+    return this.#threadFailure ?? notRestored ?? this.#state?.failure ?? this.#delay ?? this.#maintenanceFailure;
   }
 
   #updateProblem(): void {

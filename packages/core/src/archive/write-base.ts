@@ -2,7 +2,7 @@
 import type { DocumentKey } from "@yarrow/protocol";
 import type { ArchiveReader, KeyRange } from "./archive-reader.ts";
 import { readBaseDocuments } from "./base-rows.ts";
-import type { BaseRules } from "./base-rows.ts";
+import type { BaseDocument, BaseRules } from "./base-rows.ts";
 import { hasAgedDeletions } from "./base-schedule.ts";
 import { encodeBase, listBases, listKeys } from "./contents.ts";
 import type { Base, Contents, Piece, Run, Sources } from "./contents.ts";
@@ -81,24 +81,20 @@ async function writePieces(
   signal: AbortSignal,
 ): Promise<CountedPiece[]> {
   const pieces: CountedPiece[] = [];
-  const empty = { documents: 0, hasEnded: false, recentMs: Infinity };
-  let next = empty;
+  const unwritten: Omit<BaseDocument, "rows">[] = [];
   const writer = new ObjectWriter(
     job,
     () => keys.piece(),
-    ({ key, bytes, rows }) => {
-      const { documents, hasEnded, recentMs } = next;
+    ({ key, bytes, rows, groups: documents }) => {
+      const held = unwritten.splice(0, documents);
+      const hasEnded = held.some((document) => document.hasEnded);
+      const recentMs = held.reduce((least, document) => Math.min(least, document.recentMs), Infinity);
       const dropped = rules.deletions && { recentMs: recentMs === Infinity ? null : recentMs };
       pieces.push({ key, bytes, firstKey: rows[0]!.key, documents, ...(hasEnded && { hasEnded }), ...dropped });
-      next = empty;
     },
   );
   for await (const { rows, hasEnded, recentMs } of readBaseDocuments(reader, runs, range, rules)) {
-    next = {
-      documents: next.documents + 1,
-      hasEnded: next.hasEnded || hasEnded,
-      recentMs: Math.min(next.recentMs, recentMs),
-    };
+    unwritten.push({ hasEnded, recentMs });
     await writer.add(rows, signal);
   }
   await writer.flush(signal);

@@ -8,9 +8,10 @@
  * 3. An upload's progress is invisible, because buffers and proxies accept it at once. It gets the time that the slowest
  *    supported line needs, unless the last large upload has shown that this line is much faster.
  * 4. Probes reveal a silent store during an upload. They never end it, because a long queue on the line looks the same.
- * 5. A transfer never waits for a much larger one to finish.
+ * 5. A transfer never waits for a much larger one to finish, and new changes never wait for bulk uploads.
  */
 import { TransferQueue } from "./transfer-queue.ts";
+import { UploadLimit } from "./upload-limit.ts";
 
 /** What a line of 128 kbit/s delivers, less protocol overhead and a margin. */
 const SLOWEST_BYTES_PER_MS = 12;
@@ -32,7 +33,8 @@ const PROBE_AFTER = 1.5;
 const SILENT_AFTER = 6;
 const BODY_PAUSE_MAX = 5;
 
-export type Direction = "up" | "down";
+/** `bulk` is an upload that is not urgent. */
+export type Traffic = "up" | "bulk" | "down";
 
 export interface AttemptPlan {
   /** How long the store may take to answer, once it has the whole request. */
@@ -74,6 +76,7 @@ export function lineTo(host: string, baseMs: number): Line {
 }
 
 export class Line {
+  readonly uploadLimit: UploadLimit;
   readonly #baseMs: number;
   readonly #queues = new Map<string, TransferQueue>();
   readonly #attempts = new Set<Running>();
@@ -89,6 +92,7 @@ export class Line {
   /** `baseMs` is the usual timeout for an answer. */
   constructor(baseMs: number) {
     this.#baseMs = baseMs;
+    this.uploadLimit = new UploadLimit(baseMs, SLOWEST_BYTES_PER_MS);
   }
 
   /** Whether the store has answered nothing for about as long as it takes a small request to fail. */
@@ -96,9 +100,9 @@ export class Line {
     return this.#quietMs >= SILENT_AFTER * this.#baseMs;
   }
 
-  /** Runs a transfer when the line has capacity for it. Each direction and size has its own queue (invariant 5). */
-  admit<T>(direction: Direction, bytes: number, transfer: () => Promise<T>, signal?: AbortSignal): Promise<T> {
-    const name = `${direction} ${bytes <= SMALL_BYTES ? "small" : bytes <= MEDIUM_BYTES ? "medium" : "large"}`;
+  /** Runs a transfer when the line has capacity for it. Each kind and size has its own queue (invariant 5). */
+  admit<T>(traffic: Traffic, bytes: number, transfer: () => Promise<T>, signal?: AbortSignal): Promise<T> {
+    const name = `${traffic} ${bytes <= SMALL_BYTES ? "small" : bytes <= MEDIUM_BYTES ? "medium" : "large"}`;
     const queue = this.#queues.get(name) ?? new TransferQueue(this.#baseMs);
     this.#queues.set(name, queue);
     return queue.run(bytes, transfer, signal);
@@ -135,6 +139,7 @@ export class Line {
 
   /** Call it after an upload that the store has accepted. A refusal may come before the body has been sent. */
   uploaded(bytes: number, tookMs: number): void {
+    this.uploadLimit.succeeded(bytes, tookMs);
     if (bytes <= SMALL_BYTES) return;
     const bytesPerMs = bytes / tookMs / SPEED_MARGIN;
     this.#uploadBytesPerMs = Math.min(FASTEST_BYTES_PER_MS, Math.max(SLOWEST_BYTES_PER_MS, bytesPerMs));

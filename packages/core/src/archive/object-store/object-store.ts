@@ -2,11 +2,20 @@
  * The object store interface behind an archive: objects by key, written once and read whole or by range. Every call is
  * idempotent.
  */
+import { YarrowError } from "@yarrow/protocol";
+
+export interface UploadHints {
+  /** A backfill, an erasure or maintenance. New changes do not wait for such uploads. */
+  readonly isBulk?: boolean;
+  /** The caller can write smaller objects instead, and so wants an {@link UploadTooLongError} rather than retries. */
+  readonly isDivisible?: boolean;
+}
+
 export interface ObjectStore {
   /** The store's URL, without credentials. */
   readonly url: string;
   /** Writes an object atomically. */
-  put(key: string, bytes: Uint8Array, signal?: AbortSignal): Promise<void>;
+  put(key: string, bytes: Uint8Array, signal?: AbortSignal, hints?: UploadHints): Promise<void>;
   /**
    * Resolves to undefined if the object does not exist. `range` is a half-open byte range; a negative `from` counts
    * from the end.
@@ -28,7 +37,12 @@ export interface ObjectStore {
   removeLeftovers?(signal?: AbortSignal): Promise<void>;
   /** Describes an outage that pending calls are still waiting out. Absent if every call fails promptly. */
   silence?(): string | undefined;
+  /** The size that objects should have at most for now, because larger uploads have failed. */
+  uploadBytesMax?(): number;
 }
+
+/** A divisible upload ran long and failed. The store's `uploadBytesMax` is now smaller. */
+export class UploadTooLongError extends YarrowError {}
 
 /** The cause of a failed read if the store delivered an object that does not match its checksum. */
 export class ChecksumError extends Error {}

@@ -18,6 +18,8 @@ import { unlessAborted } from "../../base/concurrency/unless-aborted.ts";
 import type { Credentials, CredentialSource } from "./credentials.ts";
 import { lineTo } from "./line.ts";
 import type { Attempt, Line } from "./line.ts";
+import { UploadTooLongError } from "./object-store.ts";
+import type { UploadHints } from "./object-store.ts";
 import { urlOf } from "./s3-address.ts";
 import type { S3Address } from "./s3-address.ts";
 import { readS3Failure, REFUSED_CREDENTIALS } from "./s3-response.ts";
@@ -56,7 +58,7 @@ export interface S3Request {
   readonly object?: string;
   readonly query?: Readonly<Record<string, string>>;
   readonly headers?: Readonly<Record<string, string>>;
-  readonly body?: { readonly bytes: Uint8Array; readonly sha256: string };
+  readonly body?: UploadHints & { readonly bytes: Uint8Array; readonly sha256: string };
   /** The expected size of a download. A request with neither this nor a body begins at once. */
   readonly expectedBytes?: number;
   /** The size limit of the response. */
@@ -105,13 +107,19 @@ export class S3Client {
     return `${this.address.url}: ${this.#host()} does not answer: requests have timed out`;
   }
 
+  /** See `ObjectStore.uploadBytesMax`. */
+  uploadBytesMax(): number {
+    return this.#line.uploadLimit.bytes;
+  }
+
   /** Errors: YARROW_ARCHIVE_REFUSED, YARROW_ARCHIVE_UNREACHABLE, YARROW_CONFIG_INVALID, and the reason of the signal. */
   async send(request: S3Request): Promise<S3Answer> {
     const { body, expectedBytes, signal } = request;
     const transfer = (): Promise<S3Answer> => this.#sendWithRetries(request);
     this.#pendingRequests++;
     try {
-      if (body !== undefined) return await this.#line.admit("up", body.bytes.length, transfer, signal);
+      if (body !== undefined)
+        return await this.#line.admit(body.isBulk ? "bulk" : "up", body.bytes.length, transfer, signal);
       return await (expectedBytes === undefined
         ? transfer()
         : this.#line.admit("down", expectedBytes, transfer, signal));
@@ -128,18 +136,23 @@ export class S3Client {
       const lookup = this.#credentials.get();
       const credentials = await (request.signal === undefined ? lookup : unlessAborted(lookup, request.signal));
       const signing = { credentials, region: this.#region, clockOffsetMs: this.#clockOffsetMs };
+      const startedAt = performance.now();
       const outcome = await this.#try(request, signing, tried === 1);
       if ("bytes" in outcome) {
         this.#wasServed = true;
         return outcome;
       }
       const { failure, cause, retryAfterMs, lateAfterMs } = outcome;
-      const isLast = tried >= tries || retryAfterMs > RETRY_AFTER_MS_MAX;
+      const { bytes = [], isDivisible = false } = request.body ?? {};
+      const isTooLong =
+        failure.isTransient && this.#line.uploadLimit.failed(bytes.length, performance.now() - startedAt);
+      const isDivided = isTooLong && isDivisible;
+      const isLast = isDivided || tried >= tries || retryAfterMs > RETRY_AFTER_MS_MAX;
       // Retry a 403 from a store that has worked before. Otherwise one spurious refusal would abort a whole restore.
       const isStray = this.#wasServed && failure.status === 403;
       if (isLast || !(failure.isTransient || (await this.#learn(outcome, signing)) || isStray)) {
         if (lateAfterMs !== undefined) this.#answerMs = Math.min(2 * lateAfterMs, ANSWER_MS_MAX);
-        throw new YarrowError(
+        throw new (isDivided ? UploadTooLongError : YarrowError)(
           failure.isTransient ? "YARROW_ARCHIVE_UNREACHABLE" : "YARROW_ARCHIVE_REFUSED",
           `${this.address.url}: ${request.failure}: ${failure.message}`,
           { cause, hint: failure.hint },

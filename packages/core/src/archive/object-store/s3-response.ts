@@ -65,7 +65,8 @@ export function readS3Failure(status: number, headers: Headers, body: string): S
     ),
     // Validated because it becomes part of a host name.
     region: region !== undefined && /^[a-z\d-]{1,64}$/.test(region) ? region : undefined,
-    isTransient: !isFull && ((status >= 500 && status !== 501) || [408, 429].includes(status) || TRANSIENT.has(code)),
+    isTransient:
+      !isFull && ((status >= 500 && status !== 501) || [408, 429, 499].includes(status) || TRANSIENT.has(code)),
     hint: isFull ? FULL : (HINTS[code] ?? "Check the endpoint; it may not be an S3 service."),
   };
 }

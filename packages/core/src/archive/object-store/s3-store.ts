@@ -9,7 +9,7 @@ import { assertKey, isKey } from "./keys.ts";
 import { listFolders } from "./list-folders.ts";
 import type { Entry, Page, PageStart } from "./list-folders.ts";
 import { ChecksumError } from "./object-store.ts";
-import type { ObjectStore } from "./object-store.ts";
+import type { ObjectStore, UploadHints } from "./object-store.ts";
 import { readS3Address } from "./s3-address.ts";
 import { elementsOf, textOf } from "./s3-response.ts";
 import { RETRY_POLICY, S3Client } from "./s3-client.ts";
@@ -52,7 +52,7 @@ class S3Store implements ObjectStore {
     this.#client = client;
   }
 
-  async put(key: string, bytes: Uint8Array, signal?: AbortSignal): Promise<void> {
+  async put(key: string, bytes: Uint8Array, signal?: AbortSignal, hints?: UploadHints): Promise<void> {
     assertKey(key);
     assert(bytes.length <= OBJECT_BYTES_MAX, `an object has at most ${OBJECT_BYTES_MAX} bytes`);
     // The store rejects a body that does not match this hash.
@@ -61,7 +61,7 @@ class S3Store implements ObjectStore {
       method: "PUT",
       object: this.#prefix + key,
       headers: { [CHECKSUM]: sha256, ...integrityHeader(bytes, sha256) },
-      body: { bytes, sha256 },
+      body: { bytes, sha256, ...hints },
       bytesMax: PAGE_BYTES_MAX,
       failure: `${key} could not be written`,
       signal,
@@ -118,6 +118,10 @@ class S3Store implements ObjectStore {
 
   silence(): string | undefined {
     return this.#client.silence();
+  }
+
+  uploadBytesMax(): number {
+    return this.#client.uploadBytesMax();
   }
 
   async #remove(key: string, signal: AbortSignal | undefined): Promise<void> {

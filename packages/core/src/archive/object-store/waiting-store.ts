@@ -1,8 +1,8 @@
 /** Lets a long job wait for its object store to return, so that a short outage does not discard hours of work. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { YarrowError } from "@yarrow/protocol";
-import { ChecksumError } from "./object-store.ts";
-import type { ObjectStore } from "./object-store.ts";
+import { ChecksumError, UploadTooLongError } from "./object-store.ts";
+import type { ObjectStore, UploadHints } from "./object-store.ts";
 
 /** How long a call is repeated after its first failure. */
 const OUTAGE_MS_MAX = 10 * 60_000;
@@ -34,8 +34,8 @@ export class WaitingStore implements ObjectStore {
     this.#hasAnswered = options.hasAnswered ?? false;
   }
 
-  put(key: string, bytes: Uint8Array, signal = this.#options.signal): Promise<void> {
-    return this.#repeat(() => this.#storage.put(key, bytes, signal), signal);
+  put(key: string, bytes: Uint8Array, signal = this.#options.signal, hints?: UploadHints): Promise<void> {
+    return this.#repeat(() => this.#storage.put(key, bytes, signal, hints), signal);
   }
 
   get(
@@ -99,6 +99,7 @@ function isOutage(error: unknown): error is YarrowError {
   return (
     error instanceof YarrowError &&
     error.code === "YARROW_ARCHIVE_UNREACHABLE" &&
+    !(error instanceof UploadTooLongError) &&
     !(error.cause instanceof ChecksumError)
   );
 }

@@ -20,6 +20,8 @@ export interface ArchiveDelays {
   readonly othersMs: number;
   /** The least time that other peers get to upload their own changes. */
   readonly othersYoungestMs: number;
+  /** How long a change may wait before the archive is reported as behind. */
+  readonly behindMs: number;
   /** The pause before an erasure searches the archive again. It exceeds the time that merged objects are kept. */
   readonly erasureAgainMs: number;
   /** The pause between two rounds of maintenance. */
@@ -49,6 +51,7 @@ export const DEFAULT_DELAYS: Delays = {
     ownMs: 3_000,
     othersMs: 7_000,
     othersYoungestMs: 5_000,
+    behindMs: 60_000,
     erasureAgainMs: 600_000,
     maintenanceMs: 120_000,
   },
