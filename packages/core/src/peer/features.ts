@@ -177,7 +177,13 @@ export class Features {
       purge: (...ended) => this.erasures.purge(...ended),
     });
     this.kept = new KeptEdits(parts);
-    this.staleEdits = new StaleEdits({ ...shared, finisher, recorder: this.authors, log: options.log });
+    this.staleEdits = new StaleEdits({
+      ...shared,
+      finisher,
+      recorder: this.authors,
+      recordHidden: (name, handOver) => this.conflicts.recordHandOver(name, handOver),
+      log: options.log,
+    });
     this.#shared = {
       ...shared,
       recorder: this.authors,

@@ -28,7 +28,7 @@ import { partsToRestore, restoreOptions } from "./list-changes.ts";
 import { listOpen } from "./list-conflicts.ts";
 import { addTo, markResolved, readOpen, readRecorded, resolve } from "./open-conflicts.ts";
 import type { OpenConflict } from "./open-conflicts.ts";
-import { recordCreation } from "./record-creation.ts";
+import { recordCreation, recordHandOver } from "./record-unsearched.ts";
 import { restoreClosedRival, restoreRival } from "./restore-rivals.ts";
 import type { RivalRestore } from "./restore-rivals.ts";
 import { conflictNotFound } from "./visibility.ts";
@@ -41,6 +41,7 @@ export const TASKS = {
   searchInherited: snapshotTask(searchInherited),
   list: snapshotTask(listOpen),
   recordCreation: snapshotTask(recordCreation),
+  recordHandOver: snapshotTask(recordHandOver),
   prepareRestore: snapshotTask(prepareRestore),
   prepareKeptRestore: snapshotTask(prepareKeptRestore),
   prepareDeletedStates: snapshotTask((store: Store, name: string) =>

@@ -32,7 +32,7 @@ import { isLateFile } from "./late-files.ts";
 import { DELETED_STATE_POLL_MS, DISMISSALS_AT_ONCE } from "./limits.ts";
 import type { Listed } from "./list-conflicts.ts";
 import { ListingCache } from "./listing-cache.ts";
-import type { JoinedCreation } from "./record-creation.ts";
+import type { JoinedCreation, KeptHandOver } from "./record-unsearched.ts";
 import { Searcher } from "./searcher.ts";
 import type { SearcherParts } from "./searcher.ts";
 import { TrailingFiles } from "./trailing-files.ts";
@@ -131,6 +131,13 @@ export class PeerConflicts {
     const { writer, inTurn, editorSchema: schema, ignoreConflicts: ignored } = this.#parts;
     const writes = await inTurn(name, () => this.#run("recordCreation", name, creation, { schema, ignored }));
     await Promise.all(writes.map((write) => writer.merge(write, { by: "peer", copies: 0 }, name)));
+  }
+
+  /** Call it after a handed-over state was kept as a version. Errors: YARROW_PEER_BUSY, YARROW_VERSION_LIMIT. */
+  async recordHandOver(name: string, handOver: KeptHandOver): Promise<void> {
+    const { writer, inTurn, editorSchema: schema, ignoreConflicts: ignored } = this.#parts;
+    const writes = await inTurn(name, () => this.#run("recordHandOver", name, handOver, { schema, ignored }));
+    await Promise.all(writes.map((write) => writer.merge(write, { by: "peer" }, name)));
   }
 
   countFor(name: string, viewer: Viewer): number {

@@ -4,12 +4,14 @@
  *
  * 1. Nothing is stored for an erased document, or if it is not certain to which document the edits belong.
  * 2. Handing over the same state again, on any peer, changes nothing.
+ * 3. A kept version lacks the content that a merge on the device has hidden, so that is recorded as conflicts.
  */
 import { YarrowError } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { encodeStateVector, endingOf, scanUpdate, wasMoved } from "@yarrow/replica";
 import type { AuthorRecorder } from "../authors/author-recorder.ts";
 import { MINUTE_MS } from "../authors/attributions.ts";
+import type { KeptHandOver } from "../conflicts/record-unsearched.ts";
 import { COPIES_TIMEOUT_MS } from "../../base/limits.ts";
 import type { LogLine } from "../../base/monitoring/log.ts";
 import { fenceOf } from "../../companions/records.ts";
@@ -39,6 +41,7 @@ export interface StaleEditsParts {
   readonly tasks: TaskRunner;
   readonly finisher: Finisher;
   readonly recorder: AuthorRecorder;
+  readonly recordHidden: (name: string, handOver: KeptHandOver) => Promise<void>;
   readonly names: ServedNames;
   readonly host: Pick<HandleHost, "refusal">;
   readonly assertOpen: () => void;
@@ -111,7 +114,22 @@ export class StaleEdits implements StaleEditsPort {
     if (outcomes.includes("moved")) return attempt < ATTEMPTS_MAX ? this.#save(stale, update, attempt + 1) : "later";
     if (!outcomes.includes("refused") && !plan.mustKeep) return "saved";
     if (plan.kept === undefined || !(await stale.mayWrite(stale.name))) return "refused";
-    return this.#keep(stale, plan.kept);
+    const verdict = await this.#keep(stale, plan.kept);
+    if (verdict !== "saved") return verdict;
+    const { place, unseen = [] } = plan.kept;
+    return this.#recordHidden(place.name, { incarnation: place.incarnation, update, user, unseen });
+  }
+
+  /** The device keeps its state unless all of it is stored. */
+  async #recordHidden(name: string, handOver: KeptHandOver): Promise<Verdict> {
+    try {
+      await this.#parts.recordHidden(name, handOver);
+      return "saved";
+    } catch (error) {
+      if (error instanceof YarrowError && error.code === "YARROW_PEER_BUSY") return "later";
+      if (error instanceof YarrowError && error.code === "YARROW_VERSION_LIMIT") return "refused";
+      throw error;
+    }
   }
 
   async #forward(stale: StaleWriter, { name, incarnation, update, whole }: Forward): Promise<Forwarded> {
