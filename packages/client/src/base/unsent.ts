@@ -12,7 +12,12 @@ export interface OutboxItem {
   readonly id?: string;
   readonly bytes?: number;
   readonly sent?: number;
-  /** Set if the device cannot read the item, or from a peer's refusal until its next answer. */
+  /** True for a file that waits for its record, because no peer has that yet, as after a form that was not saved. */
+  readonly waiting?: boolean;
+  /**
+   * Set if the device cannot read the item, or from a peer's refusal until its next answer. A file that is still `waiting`
+   * after an hour gets the code `timeout`, unless the device has other unsent work under its name.
+   */
   readonly error: ClientError | undefined;
 }
 

@@ -20,6 +20,7 @@ import { UploadQueue } from "./uploads.ts";
 
 interface ClientFiles {
   readonly queue: UploadQueue;
+  readonly sender: Sender;
   readonly cache: FileCache;
   readonly store: FileStore | undefined;
   readonly ended: EndedCheck;
@@ -61,7 +62,7 @@ function start(client: ClientInternals): ClientFiles {
   client.on("patched", (patch: RecordPatch) => named.patched(patch));
   client.watch((document) => follow(document, sender, cache, documents));
   client.on("closed", () => [ended, records, sender, queue, cache, requests, store].forEach((part) => part?.close()));
-  return { queue, cache, store, ended };
+  return { queue, sender, cache, store, ended };
 }
 
 function follow(document: OpenDocument, sender: Sender, cache: FileCache, stored: StoredDocuments): void {

@@ -41,6 +41,8 @@ export const UPLOAD_RETRY_MS_MAX = 10_000;
 /** Delay before a refused file is offered again. It doubles up to the maximum. */
 export const REFUSED_FILE_RETRY_MS = 20_000;
 export const REFUSED_FILE_RETRY_MS_MAX = 300_000;
+/** How long a file waits for a record that nothing on the device will create, before the outbox reports an error. */
+export const RECORD_WAIT_MS = 3_600_000;
 /** Time between looks for the pending files of other tabs, and between attempts to use storage that has failed. */
 export const SCAN_MS = 5_000;
 /** Delay before the files in memory are stored again, after the connection to storage was lost. */

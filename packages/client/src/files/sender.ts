@@ -123,6 +123,7 @@ export class Sender {
     if (etag) return queue.finish(entry);
     let wasCostly = false;
     const { file, sent } = entry;
+    const askedAt = Date.now();
     const result = await this.#uploader.upload({
       requester: this.#requests.requesterFor(file.name, plan.cancel.signal),
       file,
@@ -147,6 +148,8 @@ export class Sender {
     }
     if (result.state === "renamed") queue.update(entry, { name: result.to });
     if (result.state === "early") queue.update(entry, { awaitsDocument: true });
+    const lacksRecord = result.state === "waiting" || result.state === "early";
+    if (result.state !== "unreachable") entry.recordMissedAt = lacksRecord ? askedAt : undefined;
     const hasProgressed = entry.sent > sent;
     if (hasProgressed) plan.failures = this.#outage.failures = 0;
     this.#retry(entry, plan, result, wasCostly);
@@ -160,7 +163,7 @@ export class Sender {
     // Storage that has failed for a moment has not lost the file, and the application must not be led to discard it.
     const { state, error }: Outcome =
       isUnread && plan.failedReads < READ_TRIES
-        ? { state: "waiting", error: clientError("unavailable", outcome.error.message, outcome.error) }
+        ? { state: "busy", error: clientError("unavailable", outcome.error.message, outcome.error) }
         : outcome;
     if (error?.message !== entry.error?.message || error?.code !== entry.error?.code) entry.error = error;
     entry.isRefused = state === "refused";

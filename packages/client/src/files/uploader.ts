@@ -36,8 +36,11 @@ export type UploadResult =
       readonly receipt?: Content["receipt"];
     }
   | { readonly state: "renamed"; readonly to: string }
-  /** `waiting`: a peer has answered, but cannot take the file yet. `early`: the file has come before its document. */
-  | { readonly state: "refused" | "waiting" | "early" | "unreachable"; readonly error: RequestError }
+  /**
+   * `waiting`: the peer lacks the file's record. `early`: so it does, and its deleted document is not the file's. `busy`:
+   * it cannot take the file yet for another reason.
+   */
+  | { readonly state: "refused" | "waiting" | "early" | "busy" | "unreachable"; readonly error: RequestError }
   | { readonly state: "erased" };
 
 interface PeerFile {
@@ -219,7 +222,10 @@ function waiting(reason: string): UploadResult {
 
 function resultOf(error: RequestError): UploadResult {
   const { reply } = error;
-  if (!isRefusal(error)) return reply ? waiting(reply.error) : { state: "unreachable", error };
-  if (reply) error.message = reply.error;
-  return { state: "refused", error };
+  if (isRefusal(error)) {
+    if (reply) error.message = reply.error;
+    return { state: "refused", error };
+  }
+  if (!reply) return { state: "unreachable", error };
+  return { state: error.status === 404 ? "waiting" : "busy", error: clientError("unavailable", reply.error) };
 }

@@ -47,6 +47,8 @@ export interface Entry {
   sent: number;
   error?: ClientError | undefined;
   isRefused?: boolean;
+  /** When the last attempt that got an answer began, if the peer lacked the file's record. */
+  recordMissedAt?: number | undefined;
   /** Closes the document that was opened to identify it. */
   release?: (() => void) | undefined;
 }
@@ -281,7 +283,7 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
   }
 
   progressed(entry: Entry, bytes: number): void {
-    if (bytes > entry.sent) Object.assign(entry, { error: undefined, isRefused: false });
+    if (bytes > entry.sent) Object.assign(entry, { error: undefined, isRefused: false, recordMissedAt: undefined });
     entry.sent = bytes;
     this.#tabs?.post([entry.file.id, bytes]);
     this.changed();

@@ -1,15 +1,32 @@
-/** The files that no peer has yet. */
-import type { UnsentSource } from "../base/unsent.ts";
+/**
+ * The files that no peer has yet.
+ *
+ * A file whose record will never come must not keep the outbox waiting silently. But any other unsent work under its name
+ * may create that record, so a peer's answer from before that work was saved proves nothing.
+ */
+import { clientError } from "../base/store.ts";
+import type { OutboxItem, UnsentSource } from "../base/unsent.ts";
 import type { ClientInternals } from "../document/internals.ts";
 import { filesOf } from "../files/client-files.ts";
+import { RECORD_WAIT_MS } from "../files/limits.ts";
+import type { Entry } from "../files/uploads.ts";
 
 export interface UnsentFiles extends UnsentSource {
   /** Whether files may be about to become items, because another tab is storing them or their record is being given back. */
   readonly isExpecting: boolean;
+  /** Call it before `items`, with the names that have unsent documents or records. Undefined while any name may. */
+  noteOtherWork(names: ReadonlySet<string> | undefined): void;
 }
 
 export function unsentFiles(client: ClientInternals, changed: () => void): UnsentFiles {
-  const { queue } = filesOf(client);
+  const { queue, sender } = filesOf(client);
+  /** Since when a file's name has had no unsent document or record. */
+  const aloneSince = new WeakMap<Entry, number>();
+  const overdue = clientError("timeout", "no peer has the record of this file; save the record, or discard the file");
+  const isWaiting = (entry: Entry): boolean =>
+    !entry.isRefused && entry.recordMissedAt !== undefined && entry.recordMissedAt >= (aloneSince.get(entry) ?? 0);
+  const isOverdue = (entry: Entry): boolean =>
+    isWaiting(entry) && aloneSince.has(entry) && entry.recordMissedAt! - entry.file.addedAt >= RECORD_WAIT_MS;
   return {
     get isLoaded() {
       return queue.isLoaded;
@@ -20,10 +37,27 @@ export function unsentFiles(client: ClientInternals, changed: () => void): Unsen
     get unreadable() {
       return queue.unreadable;
     },
-    items: () =>
-      [...queue.entries.values()].map(({ file: { name, id, bytes }, sent, isRefused, error }) => {
-        return { kind: "file", name, id, bytes, sent, error: isRefused ? error : undefined };
-      }),
+    noteOtherWork(names) {
+      for (const entry of queue.entries.values()) {
+        if (!names || names.has(entry.file.name)) aloneSince.delete(entry);
+        else if (!aloneSince.has(entry)) {
+          if (isWaiting(entry)) sender.wake(entry.file.name);
+          aloneSince.set(entry, Date.now());
+        }
+      }
+    },
+    items() {
+      const entries = [...queue.entries.values()];
+      const active = new Set(
+        entries.filter((entry) => !entry.isRefused && !isOverdue(entry)).map(({ file }) => file.name),
+      );
+      return entries.map((entry): OutboxItem => {
+        const { name, id, bytes } = entry.file;
+        const item = { kind: "file", name, id, bytes, sent: entry.sent } as const;
+        if (isWaiting(entry)) return { ...item, waiting: true, error: active.has(name) ? undefined : overdue };
+        return { ...item, error: entry.isRefused ? entry.error : undefined };
+      });
+    },
     // The queue has its own timer.
     refresh: async (isThorough) => (isThorough ? queue.scan() : undefined),
     discard: ({ id }) => queue.discard(id!),

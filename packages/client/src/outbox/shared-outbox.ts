@@ -25,7 +25,7 @@ import { unsentFiles } from "./files.ts";
 import type { UnsentFiles } from "./files.ts";
 import { REFRESH_MS } from "./limits.ts";
 
-const FIELDS = ["kind", "name", "id", "sent", "value", "error"] as const;
+const FIELDS = ["kind", "name", "id", "sent", "waiting", "value", "error"] as const;
 
 export class SharedOutbox extends Store<OutboxState> {
   users = 0;
@@ -124,9 +124,18 @@ export class SharedOutbox extends Store<OutboxState> {
     });
   };
 
+  #listItems(): OutboxItem[] {
+    const { document, record, file } = this.#byKind;
+    const others = [...document.items(), ...record.items()];
+    const areAllKnown = document.isComplete && this.#sources.every((source) => source.isLoaded && !source.unreadable);
+    file.noteOtherWork(areAllKnown ? new Set(others.map(({ name }) => name)) : undefined);
+    return [...others, ...file.items()];
+  }
+
   #publish(): void {
     if (this.isClosed || this.#client.isClosed) return;
-    const [items, earlier] = [this.#sources.flatMap((source) => source.items()), this.#items];
+    const earlier = this.#items;
+    const items = this.#listItems();
     for (const kind of ["document", "record", "file"] as const) {
       const source = this.#byKind[kind];
       if (source.unreadable && this.#exists.get(source)) items.push({ kind, name: "", error: this.#unreadable });
