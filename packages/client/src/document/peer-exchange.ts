@@ -235,7 +235,10 @@ export class PeerExchange {
           this.handOver = Y.snapshot(doc);
         return driver.handle({ type: "closed", code: CLOSE_DELETED });
       }
-      this.#dueOriginals ??= acknowledgements.isSaved ? [] : this.#ofCollection();
+      // The peer ignores a state of another record of the name, and would never ask for the next one.
+      const isOfEnded = (state: Uint8Array): boolean =>
+        Y.decodeUpdate(state).structs.some(({ id }) => seen.has(id.client));
+      this.#dueOriginals ??= acknowledgements.isSaved ? [] : this.#ofCollection().filter(isOfEnded);
       const [original] = this.#dueOriginals;
       if (original) return provider._updateHandler(original, this);
       this.#offered ??= Y.snapshot(doc);

@@ -113,6 +113,8 @@ export const STORE_REOPEN_MS = 100;
  * peer, because the cluster may have been restored from a backup.
  */
 export const DELETION_HOLD_MS = 3_600_000;
+/** Deleted drafts that a tab remembers, in case another tab is creating them again at that moment. */
+export const DELETED_DRAFTS_MAX = 100;
 /** Records of other clusters that a device keeps hidden: the names per client, and the clusters per name. */
 export const ASIDE_NAMES_MAX = 100_000;
 export const ASIDE_CLUSTERS_MAX = 4;

@@ -58,6 +58,40 @@ describe.each(BACKENDS.slice(0, 2))("on %s", (_, backend) => {
     expect(pump.hasEdits).toBe(false);
   });
 
+  it("[COL90] it ends a draft that was written only through its document", async () => {
+    const { peer, client, pumps, storedAfterRestart } = await startRefusedDraft();
+    const form = client.open("pumps/2");
+    await until(() => form.state.connection === "connected");
+    form.doc.getMap("data").set("price", 500);
+    await until(() => form.isRefused);
+    await pumps.delete("pumps/2");
+    await until(() => form.state.connection === "deleted");
+    client.close();
+    await storedAfterRestart();
+    expect(await stored(peer, "pumps/2")).toBeUndefined();
+  });
+
+  it.each(["is open", "is closed"])(
+    "[COL90] it ends a draft that only the document of another tab has taken, if that tab %s",
+    async (other) => {
+      const { peer, options, client, storedAfterRestart } = await startRefusedDraft();
+      const name = "pumps/2";
+      // Outside a selection, the first patch waits for the peer's record, and then reaches only other tabs' documents.
+      const own = await loadPumps([peer], { ...options, where: { price: 500 } });
+      const [form, ownForm] = [client.open(name), own.client.open(name)];
+      await until(() => [form, ownForm].every(({ state }) => state.connection === "connected"));
+      await own.pumps.patch(name, { price: 500 });
+      await until(() => own.pumps.state.records[1]?.refused && form.doc.getMap("data").has("price"));
+      expect(ownForm.doc.getMap("data").size).toBe(0);
+      if (other === "is closed") client.close();
+      await own.pumps.delete(name);
+      await until(() => ownForm.state.connection === "deleted" && form.hasEnded);
+      await ownForm.released;
+      await storedAfterRestart();
+      expect(await stored(peer, name)).toBeUndefined();
+    },
+  );
+
   it("[COL90] what was typed after the deletion stays in the outbox", async () => {
     const { client, pumps, pump } = await startRefusedDraft();
     await until(() => pump.isRefused);

@@ -27,7 +27,7 @@ it("[COL60] [DEV1] so do runs in which the peers' queue of devices is always ful
   expect(await simulate("--full-queue", "--count", `${count}`)).toHaveLength(count);
 });
 
-it("[COL60] [RULE14] the scenes pass the same checks", LONG, async () => {
+it("[COL60] [COL361] [RULE14] the scenes pass the same checks", LONG, async () => {
   const runs = await simulate("--scene", "", "--count", `${rounds(2)}`);
   expect(runs.length).toBeGreaterThan(1);
 });

@@ -9,13 +9,14 @@
  */
 import type { ClientError } from "../../base/api.ts";
 import { clientError } from "../../base/store.ts";
+import { DELETED_DRAFTS_MAX } from "../../wire/collection-limits.ts";
 import { targetOf } from "../../wire/collection-protocol.ts";
 import { isSameJson } from "../json.ts";
 import { withoutUndone } from "../model/changes.ts";
 import type { Change } from "../model/changes.ts";
 import { ORPHANED, snapshotOf } from "../model/edit.ts";
 import type { Edit, Refusal, Snapshot } from "../model/edit.ts";
-import { remakeAsNewRecord, remakeAsOrphan } from "../model/remake.ts";
+import { remakeAsNewRecord, remakeAsOrphan, remakeDeletion } from "../model/remake.ts";
 import type { Row } from "../model/row.ts";
 import { EMPTY_UPDATE, covers } from "../updates.ts";
 import { valueOf } from "../values.ts";
@@ -37,6 +38,8 @@ export class Edits {
   readonly #context: Context;
   /** By a name's list of edits, so that all lists, the outbox and the next patch share one merge. */
   readonly #merged = new WeakMap<readonly Edit[], Merged>();
+  /** By name: this tab's latest deletions of records that no peer had. They may have left the queue. */
+  readonly #deletedDrafts = new Map<string, Edit>();
 
   constructor(context: Context) {
     this.attempts = new Attempts(context);
@@ -88,6 +91,7 @@ export class Edits {
     const { queue, offline } = this.#context;
     if (replaced) queue.remove(replaced.id);
     queue.add(added);
+    if (!added.update && added.creator !== undefined) this.#rememberDeletion(added);
     offline?.tabs.post({ added, replaced: replaced?.id });
     return this.save(replaced ? [replaced.id, added.id] : [added.id]);
   }
@@ -204,7 +208,29 @@ export class Edits {
     const isNew = added && queue.add(added);
     // The other tab may fail to store the edit that stands for the removed ones.
     if (known.length) void this.save(isNew ? [...known, added.id] : known, offline!.rows.flush());
-    if (isNew) this.#context.added(added, "tab");
+    if (!isNew) return;
+    this.#context.added(added, "tab");
+    const own = this.#deletedDrafts.get(added.name);
+    // One tab may delete a draft while another creates it again. Whichever hears of the other deletes the new record.
+    if (!added.update) this.#deleteHeir(added, queue.of(added.name));
+    else if (own && !removed.includes(own.id)) this.#deleteHeir(own, [added]);
+  }
+
+  #rememberDeletion(deletion: Edit): void {
+    const drafts = this.#deletedDrafts.set(deletion.name, deletion);
+    if (drafts.size > DELETED_DRAFTS_MAX) drafts.delete(drafts.keys().next().value!);
+  }
+
+  /** The heir is the record that `edits` create, or else the saved one. */
+  #deleteHeir(deletion: Edit, edits: readonly Edit[]): void {
+    const creations = edits.filter(({ base, update }) => update && base.length <= EMPTY_UPDATE.length);
+    const heirs = creations.map((creation) => snapshotOf(undefined, [creation], undefined));
+    const [remade] = [...heirs, this.savedSnapshotOf(deletion.name)].flatMap(
+      (heir) => remakeDeletion(deletion, heir) ?? [],
+    );
+    if (!remade || this.#context.queue.hasRemoved(remade.id)) return;
+    this.#deletedDrafts.delete(deletion.name);
+    void this.replace([deletion], remade);
   }
 
   #remake(edits: readonly Edit[], added: Edit | undefined): Promise<boolean> {

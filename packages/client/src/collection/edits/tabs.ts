@@ -13,6 +13,8 @@ export interface Message {
   readonly removed?: readonly string[];
   /** A name whose patches the tab is about to discard, and then to withdraw from its documents. */
   readonly discarding?: string;
+  /** The saved deletion of a record whose creation no peer gets. Each tab ends its own documents of that record. */
+  readonly dropped?: Edit;
   readonly rows?: readonly Row[];
   /** The names whose rows have been written to the offline store. */
   readonly written?: readonly string[];

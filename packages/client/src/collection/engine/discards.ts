@@ -5,20 +5,23 @@
  * A discard cannot wait to learn whether a peer has saved a patch, because the device may stay offline. If a peer may have,
  * the values that the discard takes out of the document are listed as conflicts. The values of all other patches are never sent.
  *
- * It also ends the documents of a deleted record that no peer has had, because no peer can tell them.
+ * It also ends the documents of a deleted record that no peer has had, in all tabs, because no peer can tell them.
  */
 import * as Y from "yjs";
+import { identifying } from "../../base/record-writers.ts";
 import { stateError } from "../../base/store.ts";
 import type { OpenDocument } from "../../document/document.ts";
 import type { ClientInternals } from "../../document/internals.ts";
+import { inspectCopies } from "../../document/offline-copy.ts";
 import { missingFrom, rangeOf, rangesOf, setOf } from "../../document/ranges.ts";
 import { mayBeSaved } from "../edits/attempts.ts";
+import type { Message } from "../edits/tabs.ts";
 import type { Edit } from "../model/edit.ts";
 import type { Row } from "../model/row.ts";
 import { hiddenCopies } from "../model/unseen-values.ts";
 import { canListValues, writeBack } from "../model/write-back.ts";
 import type { SenderContext } from "../sender/answers.ts";
-import { covers, load, mergeStates } from "../updates.ts";
+import { covers, load, mergeStates, writersOf } from "../updates.ts";
 import { valueOf } from "../values.ts";
 import type { DocumentBridge } from "./documents.ts";
 import { sharesWriter } from "./documents.ts";
@@ -55,13 +58,34 @@ export class Discards {
   }
 
   /** A document that has more than the deletion has seen keeps its offline copy, and stays in the outbox. */
-  endDeleted({ name, base }: Edit): Promise<void> {
-    return this.#inDocuments(name, (document) => {
-      const { doc, exchange, hidden } = document;
-      if (exchange.isKnownToPeers || !sharesWriter(document, base)) return;
-      if (covers(base, hidden.encode())) exchange.handOver = Y.snapshot(doc);
-      document.end(stateError("deleted"));
-    });
+  async endDeleted(deletion: Edit): Promise<void> {
+    const { name, base } = deletion;
+    this.#context.offline?.tabs.post({ dropped: deletion });
+    await this.#inDocuments(name, (document) => endDraft(document, base));
+    for (const document of this.#bridge.documentsOf(name)) {
+      if (!(await this.#isOnlyInCopy(document, base)) || document.hasEnded || document.exchange.isKnownToPeers)
+        continue;
+      document.adopt(base);
+      endDraft(document, base);
+      await document.released;
+    }
+  }
+
+  /** Takes the message of another tab. */
+  receive({ discarding, dropped }: Message): void {
+    if (discarding) this.#bridge.awaitWithdrawal(discarding);
+    if (!dropped) return;
+    for (const open of this.#bridge.documentsOf(dropped.name))
+      void this.#whenLoaded(open, (document) => endDraft(document, dropped.base));
+  }
+
+  /** Tabs do not tell each other what their documents take from a list, but they store it in the same offline copy. */
+  async #isOnlyInCopy({ name, id, state, exchange }: OpenDocument, draft: Uint8Array): Promise<boolean> {
+    if (state.storage !== "ready" || exchange.isKnownToPeers) return false;
+    // A store that fails is reported by the lists and the outbox.
+    const copies = await inspectCopies(this.#client.storage!, name, undefined).catch(() => undefined);
+    const own = identifying(writersOf(draft));
+    return !!copies?.unsaved.includes(id) && copies.writers.flat().some((writer) => own.includes(writer));
   }
 
   /**
@@ -138,6 +162,14 @@ export class Discards {
       structs.every(({ id, length }) => acknowledgements.covers([id.client, id.clock, id.clock + length]))
     );
   }
+}
+
+/** Ends a document that has the deleted `draft`, unless a peer can tell it. */
+function endDraft(document: OpenDocument, draft: Uint8Array): void {
+  const { doc, exchange, hidden } = document;
+  if (exchange.isKnownToPeers || !sharesWriter(document, draft)) return;
+  if (covers(draft, hidden.encode())) exchange.handOver = Y.snapshot(doc);
+  document.end(stateError("deleted"));
 }
 
 /** Keeps every tab from sending what the document no longer shows of patches that no peer has. */

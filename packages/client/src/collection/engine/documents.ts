@@ -13,6 +13,8 @@
  * 6. A document is not given a patch of a saved record without that record. It would send the patch to whichever document
  *    has the name by then.
  * 7. While a document still has patches that another tab has discarded, only a further change makes an edit of its content.
+ * 8. An unsaved creation may yet become a record of its own, so it exchanges nothing with another record of its name. It
+ *    takes nothing that a document has received, and gives nothing to a saved document that lacks it.
  */
 import * as Y from "yjs";
 import { identifying } from "../../base/record-writers.ts";
@@ -140,6 +142,19 @@ export class DocumentBridge {
     this.#context.edits.attempts.fix(this.#context.queue.of(name));
   }
 
+  /** The client id with which a patch has created the record, until that is saved. */
+  #creatorOf(name: string): number | undefined {
+    return this.#context.queue.of(name).findLast(({ base }) => base.length <= EMPTY_UPDATE.length)?.creator;
+  }
+
+  /** Whether the document is not the record that the lists show under its name. */
+  #isOtherRecord(document: OpenDocument): boolean {
+    const creator = this.#creatorOf(document.name);
+    // Invariant 8.
+    const lacksCreation = creator !== undefined && !document.doc.store.clients.has(creator);
+    return (lacksCreation && document.exchange.isKnownToPeers) || this.#isReplaced(document);
+  }
+
   #feedOf({ name }: OpenDocument): Feed | undefined {
     const feed = this.#context.feeds.keeperOf(name);
     return feed?.scope.storage === "reading" ? undefined : feed;
@@ -154,7 +169,7 @@ export class DocumentBridge {
 
   #openAs(name: string): OpenDocument[] {
     if (!this.#documents.size || !this.#mayPass(name)) return [];
-    return this.documentsOf(name).filter((one) => one.state.storage !== "loading" && !this.#isReplaced(one));
+    return this.documentsOf(name).filter((one) => one.state.storage !== "loading" && !this.#isOtherRecord(one));
   }
 
   /**
@@ -189,7 +204,7 @@ export class DocumentBridge {
     if (!isCutOff || storage === "loading" || !this.#documents.has(document)) return;
     const feed = this.#feedOf(document);
     if (!feed) this.#unlisted.add(document);
-    if (!this.#mayPass(document.name) || this.#isReplaced(document)) return;
+    if (!this.#mayPass(document.name) || this.#isOtherRecord(document)) return;
     const { saved } = document.state;
     if (feed && !saved && !this.#awaitingWithdrawal.has(document)) this.#takeFrom(document, feed);
     // A record's unsent edits outlive its list.
@@ -208,9 +223,9 @@ export class DocumentBridge {
     const belongs = sharesWriter(document, snapshot.state) || (!snapshot.state && state.connection === "connected");
     if (state.readOnly || isDeletedHere || (exchange.isKnownToPeers && !belongs)) return false;
     const { state: base = EMPTY_UPDATE, ...source } = snapshot;
-    // Invariant 5. The row may lack the hidden content, or have it, and then `mergeEdits` leaves out its deletion.
-    const followsEdits = queue.has(name);
-    const own = part ?? (followsEdits && hidesReceived(document, base) ? withoutReceived(document, base) : undefined);
+    // Invariants 5 and 8. The row may lack the hidden content, or have it, and then `mergeEdits` leaves out its deletion.
+    const takesOnlyOwn = this.#creatorOf(name) !== undefined || (queue.has(name) && hidesReceived(document, base));
+    const own = part ?? (takesOnlyOwn ? withoutReceived(document, base) : undefined);
     const copy = load(snapshot.state);
     const offered = own ?? document.hidden.encode(Y.encodeStateVector(copy));
     if (!absorb(copy, offered)) return false;

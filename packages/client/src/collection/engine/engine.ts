@@ -16,6 +16,7 @@ import type { ClientInternals } from "../../document/internals.ts";
 import { EarlyPatches } from "../edits/early-patches.ts";
 import { Edits } from "../edits/edits.ts";
 import { EditQueue } from "../edits/queue.ts";
+import type { Message } from "../edits/tabs.ts";
 import { environmentOf } from "../environment.ts";
 import type { Environment } from "../environment.ts";
 import { Feeds } from "../feeds/feeds.ts";
@@ -92,8 +93,8 @@ export class Engine implements CallsContext {
       evicted: (name) => this.writer.forget(name),
     });
     this.queue = new EditQueue((name) => this.touch(name));
-    const discarding = (name: string): void => this.bridge.awaitWithdrawal(name);
-    this.offline = storage && new OfflineStore(this, storage, () => this.observers.size > 0, discarding);
+    const heard = (message: Message): void => this.discards.receive(message);
+    this.offline = storage && new OfflineStore(this, storage, () => this.observers.size > 0, heard);
     this.edits = new Edits(this);
     this.early = new EarlyPatches(this, this.edits);
     this.deliveries = new Deliveries(this.queue);

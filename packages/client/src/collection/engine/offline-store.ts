@@ -7,6 +7,7 @@ import { STORE_LOAD_MS, STORE_REOPEN_MS, STORE_RETRY_MS } from "../../wire/colle
 import type { Offline } from "../edits/context.ts";
 import { EditStore } from "../edits/edit-store.ts";
 import { Tabs } from "../edits/tabs.ts";
+import type { Message } from "../edits/tabs.ts";
 import type { Cancel } from "../environment.ts";
 import { RowStore } from "../rows/row-store.ts";
 import type { Scope } from "../rows/scope.ts";
@@ -33,8 +34,8 @@ export class OfflineStore implements Offline {
   /** Reads the edits that other tabs have stored. It never rejects. */
   readonly readEdits: () => Promise<void> = serially(() => this.#readEdits());
 
-  /** `isUsed`: whether a list or an outbox is open. `discarding` receives that field of another tab's message. */
-  constructor(context: SenderContext, storage: UserStorage, isUsed: () => boolean, discarding: (name: string) => void) {
+  /** `isUsed`: whether a list or an outbox is open. `heard` gets another tab's message before the edits do. */
+  constructor(context: SenderContext, storage: UserStorage, isUsed: () => boolean, heard: (message: Message) => void) {
     this.#context = context;
     this.#isUsed = isUsed;
     this.database = new RecordDatabase(storage, { lost: () => this.#lost(), changed: () => context.publish() });
@@ -50,7 +51,7 @@ export class OfflineStore implements Offline {
       },
     });
     this.tabs = new Tabs(storage, (message) => {
-      if (message.discarding) discarding(message.discarding);
+      heard(message);
       context.edits.receive(message);
       context.publish();
     });

@@ -22,12 +22,13 @@ import * as Y from "yjs";
 import { targetOf } from "../../wire/collection-protocol.ts";
 import { isSameJson } from "../json.ts";
 import type { JsonObject } from "../json.ts";
-import { EMPTY_UPDATE, load, mergeStates, record } from "../updates.ts";
+import { EMPTY_UPDATE, load, mergeStates, record, writersOf } from "../updates.ts";
 import { ROOT, valueOf } from "../values.ts";
 import { changeOf, sign } from "./changes.ts";
 import { ORPHANED, snapshotOf } from "./edit.ts";
 import type { Edit, Refusal, Snapshot } from "./edit.ts";
 import { joinPatches, netPatch, patched } from "./net-patch.ts";
+import { isSameDocument } from "./row.ts";
 import type { Identity } from "./row.ts";
 import { hideUnseenValues } from "./unseen-values.ts";
 
@@ -88,6 +89,18 @@ export function remakeAsNewRecord(edits: readonly Edit[], present: Identity): Ed
 export function remakeAsOrphan(edits: readonly Edit[]): Edit | undefined {
   const edit = remakeOnEmptyBase(edits, { incarnation: ORPHANED, cluster: edits[0]!.cluster });
   return edit && { ...edit, creator: undefined, refused: ERASED };
+}
+
+/**
+ * Applies a draft's deletion to the record that another tab has created again from that draft, before it heard of the
+ * deletion. Returns undefined if `heir` is no such record. If it differs from what the user saw, it becomes a conflict.
+ */
+export function remakeDeletion(deletion: Edit, heir: Snapshot): Edit | undefined {
+  const { state, ...source } = heir;
+  if (!state || deletion.creator === undefined || isSameDocument(deletion, heir)) return undefined;
+  if (!writersOf(state).includes(heirOf(deletion.creator))) return undefined;
+  const base = isSameJson(valueOf(state), valueOf(deletion.base)) ? state : EMPTY_UPDATE;
+  return { ...deletion, ...source, base, id: `${deletion.id}+${heir.incarnation}` };
 }
 
 /** A client id that the record has if it is created again. Files that were added before then find their record by it. */

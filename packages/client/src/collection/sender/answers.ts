@@ -32,7 +32,7 @@ export function unannouncedDeletions({ queue }: Context, { step, result: { outco
   if (!dropsCreation) return [];
   // Another tab may have had its answer first, and has then removed the step's edits from the queue.
   const edits = new Set([...step.edits, ...queue.of(step.name)]);
-  return [...edits].filter(({ update, creator }) => !update && creator !== undefined);
+  return [...edits].filter(({ update, incarnation }) => !update && incarnation < targetOf(incarnation));
 }
 
 /** The rows must already have the response's records. Returns an error if the peer has only asked to wait. */
