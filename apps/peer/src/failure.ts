@@ -49,6 +49,11 @@ export function usageError(message: string, hint?: string): YarrowError {
   return new YarrowError("YARROW_USAGE", message, hint === undefined ? {} : { hint });
 }
 
+/** Whether the peer did not answer, so that it is unknown how far a request has got. */
+export function isPeerLost(error: unknown): boolean {
+  return error instanceof YarrowError && error.code === "YARROW_PEER_UNREACHABLE";
+}
+
 /** Maps an error to its exit code. */
 export function exitCodeOf(error: unknown): ExitCode {
   if (!(error instanceof YarrowError)) return EXIT_CODES.failed;

@@ -1,19 +1,22 @@
 /** The entry point of the command line. `bin/yarrow.js` imports it after checking the Node version. */
 import { CommanderError } from "commander";
+import { unfinishedBy } from "./commands/all.ts";
 import { EXIT_CODES } from "./exit-code.ts";
 import type { ExitCode } from "./exit-code.ts";
 import { createProgram } from "./program.ts";
-import { endWithTerminal } from "./signals.ts";
-import { endQuietlyWithReader, hasStdoutFailed } from "./stdout.ts";
+import { endWithTerminal, sayIfStopped } from "./signals.ts";
+import { hasStdoutFailed, watchOutputs } from "./stdout.ts";
 
 /** Runs a command, prints its output and errors, and returns the exit code. `words` excludes the program name. */
 export async function runCommandLine(words: readonly string[]): Promise<ExitCode> {
-  endQuietlyWithReader();
+  watchOutputs();
   endWithTerminal();
   let exitCode: ExitCode = EXIT_CODES.good;
   const program = await createProgram(words, (code) => {
     exitCode = code;
   });
+  const unfinished = unfinishedBy(words);
+  const release = unfinished === undefined ? undefined : sayIfStopped(unfinished);
   // Error handling is imported on demand, so that a successful command starts faster.
   try {
     if (words.some((word, index) => word.startsWith("--") && words[index + 1]?.startsWith("--")))
@@ -31,9 +34,12 @@ export async function runCommandLine(words: readonly string[]): Promise<ExitCode
     const failure =
       error instanceof CommanderError ? (await import("./usage.ts")).failureOf(error, program, words) : error;
     if (failure === undefined) return EXIT_CODES.good;
-    const { describeFailure, exitCodeOf } = await import("./failure.ts");
+    const { describeFailure, exitCodeOf, isPeerLost } = await import("./failure.ts");
     process.stderr.write(describeFailure(failure, isDebugging()));
+    if (unfinished !== undefined && isPeerLost(failure)) process.stderr.write(`yarrow: ${unfinished}\n`);
     return exitCodeOf(failure);
+  } finally {
+    release?.();
   }
 }
 

@@ -1,7 +1,7 @@
 /** Builds the Commander program with its list of commands and the top-level `--help`. */
 import { styleText } from "node:util";
 import { Command } from "commander";
-import { COMMAND_GROUPS } from "./commands/all.ts";
+import { COMMAND_GROUPS, commandIn } from "./commands/all.ts";
 import { helpWidth, addHelp } from "./commands/help.ts";
 import type { ExitCode } from "./exit-code.ts";
 import { VERSION } from "./version.ts";
@@ -29,7 +29,7 @@ export async function createProgram(words: readonly string[], end: (code: ExitCo
     .configureOutput({ writeErr: () => {}, getOutHelpWidth: helpWidth })
     .showSuggestionAfterError(false)
     .exitOverride();
-  const wanted = words.find((word) => !word.startsWith("-") && word !== "help");
+  const wanted = commandIn(words);
   for (const [group, commands] of Object.entries(COMMAND_GROUPS)) {
     for (const [name, { summary, load }] of Object.entries(commands)) {
       const command = program.command(name).summary(summary).helpGroup(group);
@@ -50,6 +50,6 @@ export async function createProgram(words: readonly string[], end: (code: ExitCo
       ],
     },
     'Editors connect with y-websocket:\n  new WebsocketProvider("ws://127.0.0.1:4321", "notes/today", doc)',
-    "Exit codes: 0 success, 1 failed or not found, 2 invalid usage, 3 peers differ, 4 no peer is running, 5 no archive to restore. YARROW_DEBUG=1 adds stack traces to errors; NO_COLOR=1 turns colours off.",
+    "Exit codes: 0 success, 1 failed or not found, 2 invalid usage, 3 peers differ, 4 no peer is running, 5 no archive to restore. A closed stdout changes no exit code, except that an export or download to it fails. YARROW_DEBUG=1 adds stack traces to errors; NO_COLOR=1 turns colours off.",
   );
 }

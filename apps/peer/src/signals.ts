@@ -67,6 +67,29 @@ export function onStopSignal(atOnce: () => void = () => {}, { handsOver = false 
   };
 }
 
+/**
+ * Says what is left `unfinished` when a signal ends the process, unless the command handles the signal itself. Returns
+ * a function that stops listening.
+ */
+export function sayIfStopped(unfinished: string): () => void {
+  const listener = (signal: NodeJS.Signals): void => {
+    if (process.listenerCount(signal) > 1) return;
+    release();
+    process.stderr.write(`yarrow: stopped by ${signal}; ${unfinished}\n`);
+    endBy(signal);
+  };
+  const release = (): void => {
+    for (const signal of STOP_SIGNALS) process.off(signal, listener);
+  };
+  for (const signal of STOP_SIGNALS) process.on(signal, listener);
+  return release;
+}
+
+/** Sends this process a signal again after handling it. Windows cannot send the signals of its console. */
+export function endBy(signal: NodeJS.Signals): void {
+  process.kill(process.pid, IS_WINDOWS ? "SIGTERM" : signal);
+}
+
 /** Makes SIGHUP stop this process only if its terminal has closed. */
 export function endWithTerminal(): void {
   if (!IS_WINDOWS) process.off("SIGHUP", onHangUp).on("SIGHUP", onHangUp);

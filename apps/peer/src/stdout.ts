@@ -1,12 +1,24 @@
-/** Writes command results to stdout, with backpressure. */
-import { once } from "node:events";
+/**
+ * Writes command results to stdout, with backpressure.
+ *
+ * A reader that closes the pipe changes no verdict: the command finishes silently, with its own exit code. There are two
+ * exceptions. A long listing ends at once (`endWithReader`), and a copy of data fails (`printCopy`).
+ */
 import { EXIT_CODES } from "./exit-code.ts";
 
 let isEnding = false;
+let isListing = false;
 
 /** Writes, and waits if the reader is slow. */
 export async function print(chunk: string | Uint8Array): Promise<void> {
-  if (!process.stdout.write(chunk)) await once(process.stdout, "drain");
+  await write(chunk);
+}
+
+/** Prints data that the reader is to keep. Errors: YARROW_BACKUP_FAILED if the reader has gone. */
+export async function printCopy(chunk: string | Uint8Array): Promise<void> {
+  if (await write(chunk)) return;
+  const { YarrowError } = await import("@yarrow/core/command");
+  throw new YarrowError("YARROW_BACKUP_FAILED", "stdout was closed by its reader, so the output is incomplete");
 }
 
 export async function printLine(text: string): Promise<void> {
@@ -18,9 +30,16 @@ export async function printJson(value: unknown): Promise<void> {
   await printLine(JSON.stringify(value));
 }
 
-/** Exits successfully when the reader closes the pipe, as in `yarrow documents | head`. */
-export function endQuietlyWithReader(): void {
+/** Call it before a command runs. A failure of stderr cannot be reported anywhere. */
+export function watchOutputs(): void {
+  isListing = false;
   process.stdout.off("error", onStdoutError).on("error", onStdoutError);
+  process.stderr.off("error", ignore).on("error", ignore);
+}
+
+/** Makes a listing exit successfully when the reader closes the pipe, as in `yarrow documents | head`. */
+export function endWithReader(): void {
+  isListing = true;
 }
 
 /** Keeps a server running when stdout fails. `onError` receives the reason for each failed write. */
@@ -33,8 +52,25 @@ export function hasStdoutFailed(): boolean {
   return isEnding;
 }
 
+/** Resolves when the system has taken the chunk, or to false if the reader has gone. */
+function write(chunk: string | Uint8Array): Promise<boolean> {
+  return new Promise((resolve, reject) => {
+    process.stdout.write(chunk, (error) => {
+      if (error && !isClosedPipe(error)) reject(error);
+      else resolve(!error);
+    });
+  });
+}
+
+/** A parent process may connect stdout to a socket, which is reset if it is closed with unread data. */
+function isClosedPipe({ code }: NodeJS.ErrnoException): boolean {
+  return code === "EPIPE" || code === "ECONNRESET";
+}
+
+function ignore(): void {}
+
 function onStdoutError(error: NodeJS.ErrnoException): void {
-  if (error.code === "EPIPE") process.exit(0);
+  if (isClosedPipe(error)) return isListing ? process.exit(EXIT_CODES.good) : undefined;
   if (!isEnding) void endWithFailure(error);
   isEnding = true;
 }

@@ -15,7 +15,14 @@ import type * as Losses from "./repair/repair-record.ts";
 export { ARCHIVE_KEEP_MS_MIN } from "./archive/archive-limits.ts";
 export { assertNew, assertNoFolder } from "./backup/assert-new.ts";
 export { doubtAbout, doubtfulName, readSummary, setAsideError } from "./backup/doubtful.ts";
-export { BACKUP_SET_INDEX, backupInSet, isBackupSet, restoreTogether, storedReplicas } from "./backup/stored-spaces.ts";
+export {
+  assertReadable,
+  BACKUP_SET_INDEX,
+  backupInSet,
+  isBackupSet,
+  restoreTogether,
+  storedReplicas,
+} from "./backup/stored-spaces.ts";
 export { removeAsync, removeSync, renameAsync, renameSync } from "./base/files/held-files.ts";
 export { openFile } from "./base/files/open-file.ts";
 export { replaceFile, syncFolder, writeSecretFile } from "./base/files/private-file.ts";

@@ -8,7 +8,7 @@ import { YarrowError } from "@yarrow/core/command";
 import type { WebSocket } from "ws";
 import { BridgedDocument } from "./bridged-document.ts";
 import type { DocumentState } from "./bridged-document.ts";
-import { AGAIN_MS_MAX, CONNECTED_MAX, TURN_MS, UNUSED_MS, VISIT_MS } from "./limits.ts";
+import { AGAIN_MS_MAX, CONNECTED_MAX, STALLED_MS, TURN_MS, UNUSED_MS, VISIT_MS } from "./limits.ts";
 import { PeerClient } from "./peer-client.ts";
 import type { OtherServer } from "./other-server.ts";
 import { leadsTo, nameOfPath, pathOfName, pathOfRoom } from "./room.ts";
@@ -67,7 +67,9 @@ export class Bridge {
   #came = 0;
   #went = 0;
   #cameAt = performance.now();
-  #closed = false;
+  /** When a document last became equal, or the bridge began to end. */
+  #decidedAt = 0;
+  #phase: "running" | "ending" | "closed" = "running";
 
   constructor(options: BridgeOptions) {
     this.#options = options;
@@ -92,7 +94,7 @@ export class Bridge {
   }
 
   #lineLost(line: WebSocket): void {
-    if (this.#closed || line !== this.#line) return;
+    if (this.#phase === "closed" || line !== this.#line) return;
     this.#line = undefined;
     this.#lineTrouble = "the connection to the peer was lost";
     // The peer reports all open documents again after a reconnect.
@@ -104,7 +106,7 @@ export class Bridge {
   #comeBack(waitMs: number): void {
     this.#again = setTimeout(() => {
       this.start().catch((error: Error) => {
-        if (this.#closed) return;
+        if (this.#phase === "closed") return;
         this.#lineTrouble = error.message;
         this.#options.changed();
         this.#comeBack(Math.min(AGAIN_MS_MAX, 2 * waitMs + 50));
@@ -113,6 +115,7 @@ export class Bridge {
   }
 
   #hear({ type, name, path }: BridgeNews): void {
+    if (this.#phase !== "running") return type === "opened" ? this.#release(name) : undefined;
     const isNamed = this.#options.server.kind === "hocuspocus";
     const spelt = path !== undefined && leadsTo(path, name) ? path : undefined;
     const entry = this.#add(name, isNamed ? name : (spelt ?? this.#entries.get(name)?.path ?? pathOfName(name)));
@@ -144,11 +147,12 @@ export class Bridge {
 
   /** Connects waiting documents up to the limit, and disconnects idle ones to make space. */
   #connect(): void {
-    if (this.#line === undefined || this.#closed) return;
+    if (this.#line === undefined || this.#phase === "closed") return;
     const { documentsMax = CONNECTED_MAX } = this.#options;
     const all = [...this.#entries.values()];
     const connected = all.filter(({ document }) => document !== undefined);
-    const waiting = all.filter((entry) => entry.document === undefined && isDue(entry));
+    const needsTurn = this.#phase === "running" ? isDue : isUndecided;
+    const waiting = all.filter((entry) => entry.document === undefined && needsTurn(entry));
     const idle = connected.filter(
       ({ browsers, state }) => browsers === 0 && (state.kind === "equal" || state.reason !== undefined),
     );
@@ -188,6 +192,7 @@ export class Bridge {
       changed: () => {
         if (entry.document !== document) return;
         entry.state = document.state;
+        if (entry.state.kind === "equal") this.#decidedAt = performance.now();
         if (entry.state.kind === "failed") this.#disconnect(entry);
         this.#options.changed();
         if (entry.state.kind === "equal" || entry.state.kind === "failed") this.#connect();
@@ -198,9 +203,14 @@ export class Bridge {
         if (to === "here" && isRecent) this.#cameAt = performance.now();
         this.#options.changed();
       },
-      settled: () => this.#line?.send(JSON.stringify({ empty: name } satisfies BridgeFinding)),
+      settled: () => this.#release(name),
     });
     entry.document = document;
+  }
+
+  /** Tells the peer that the document's clients need not wait for the other server. */
+  #release(name: string): void {
+    this.#line?.send(JSON.stringify({ empty: name } satisfies BridgeFinding));
   }
 
   #disconnect(entry: Entry): void {
@@ -228,9 +238,30 @@ export class Bridge {
     };
   }
 
+  /**
+   * Releases the waiting clients, and begins to compare the documents that are not connected, because the other server
+   * may have changed them since their last turn. The control connection stays, or the peer would refuse them.
+   */
+  beginToEnd(): void {
+    this.#phase = "ending";
+    this.#decidedAt = performance.now();
+    for (const entry of this.#entries.values()) {
+      if (entry.browsers > 0) this.#release(entry.name);
+      entry.browsers = 0;
+      if (entry.state.kind !== "failed") entry.state = entry.document?.state ?? { kind: "connecting" };
+    }
+    this.#connect();
+  }
+
+  /** After {@link beginToEnd}, whether waiting longer may change the report. */
+  get isComparing(): boolean {
+    const isStalled = this.#line === undefined || performance.now() - this.#decidedAt >= STALLED_MS;
+    return !isStalled && [...this.#entries.values()].some(isUndecided);
+  }
+
   /** Ends the bridge cleanly, so that the peer stops waiting for it. */
   async close(): Promise<void> {
-    this.#closed = true;
+    this.#phase = "closed";
     clearTimeout(this.#again);
     clearInterval(this.#turns);
     clearTimeout(this.#visit);
@@ -249,6 +280,11 @@ export class Bridge {
 function isDue({ browsers, state, leftAt }: Entry): boolean {
   if (state.kind === "failed") return false;
   return browsers > 0 || state.kind !== "equal" || performance.now() - leftAt >= TURN_MS;
+}
+
+/** Whether a document has been neither found equal nor stopped by an error. */
+function isUndecided({ state }: Entry): boolean {
+  return state.kind !== "equal" && state.reason === undefined;
 }
 
 /** Errors: YARROW_USAGE. */

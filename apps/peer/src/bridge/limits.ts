@@ -43,5 +43,8 @@ export const VISIT_MS = 50;
 /** Time that a bridge waits for the answer to a comparison before it asks again. */
 export const ANSWER_MS = 10_000;
 
+/** Time for which a bridge that is ending waits for one more document to become equal. */
+export const STALLED_MS = 20_000;
+
 /** Connections to the peer that a bridge opens concurrently. */
 export const CONNECTING_MAX = 8;

@@ -9,6 +9,8 @@ interface Entry {
   readonly summary: string;
   /** Names that other tools use for this command. Typing one of them suggests the right name. */
   readonly others?: string;
+  /** For a command that copies, checks or removes data: what a signal or the loss of the peer leaves unfinished. */
+  readonly unfinished?: string;
   readonly load: () => Promise<Define>;
 }
 
@@ -42,6 +44,7 @@ export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, Ent
     wait: {
       summary: "Wait until a peer is ready, linked or in sync",
       others: "sync ready until",
+      unfinished: "the condition has not been confirmed",
       load: async () => (await import("./wait.ts")).defineWait,
     },
   },
@@ -79,26 +82,31 @@ export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, Ent
     records: {
       summary: "Import, export and delete JSON records",
       others: "record csv spreadsheet rows",
+      unfinished: "only some of the records may have been processed",
       load: async () => (await import("./records.ts")).defineRecords,
     },
     copy: {
       summary: "Copy a document to a new name",
       others: "cp duplicate clone fork",
+      unfinished: "the copy may be missing or incomplete",
       load: async () => (await import("./copy.ts")).defineCopy,
     },
     rename: {
       summary: "Rename a document on all peers",
       others: "mv move",
+      unfinished: "the rename may be incomplete; repeat it to finish it",
       load: async () => (await import("./copy.ts")).defineRename,
     },
     delete: {
       summary: "Delete a document on all peers",
       others: "rm remove del drop destroy unlink",
+      unfinished: "the document may not have been deleted",
       load: async () => (await import("./delete.ts")).defineDelete,
     },
     erase: {
       summary: "Permanently erase a document and its history",
       others: "purge shred wipe forget redact gdpr",
+      unfinished: "the erasure may be incomplete; repeat it",
       load: async () => (await import("./erase.ts")).defineErase,
     },
     history: {
@@ -124,6 +132,7 @@ export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, Ent
     files: {
       summary: "Add, list, download and remove a document's files",
       others: "file attach attachments upload download",
+      unfinished: "the file may not have been transferred or removed",
       load: async () => (await import("./files.ts")).defineFiles,
     },
     authors: {
@@ -172,6 +181,7 @@ export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, Ent
     archive: {
       summary: "Inspect or verify an archive",
       others: "bucket s3 objects",
+      unfinished: "the archive has not been processed completely",
       load: async () => (await import("./archive.ts")).defineArchive,
     },
     export: {
@@ -182,6 +192,7 @@ export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, Ent
     import: {
       summary: "Import documents into a peer",
       others: "load merge upload migrate convert",
+      unfinished: "the import is incomplete; it is safe to repeat",
       load: async () => (await import("./import.ts")).defineImport,
     },
     bridge: {
@@ -199,6 +210,7 @@ export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, Ent
     verify: {
       summary: "Check integrity and compare with other peers",
       others: "check fsck doctor validate compare diff test",
+      unfinished: "the check is incomplete",
       load: async () => (await import("./verify.ts")).defineVerify,
     },
     promote: {
@@ -209,6 +221,7 @@ export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, Ent
     demote: {
       summary: "Make a peer a read-only follower",
       others: "follower secondary replica readonly",
+      unfinished: "the peer may still be a writer, or have unconfirmed changes",
       load: async () => (await import("./demote.ts")).defineDemote,
     },
     key: {
@@ -221,6 +234,7 @@ export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, Ent
     compact: {
       summary: "Compact all documents now",
       others: "gc vacuum optimize optimise clean squash flush",
+      unfinished: "the compaction is incomplete",
       load: async () => (await import("./compact.ts")).defineCompact,
     },
     quarantine: {
@@ -231,7 +245,19 @@ export const COMMAND_GROUPS: Readonly<Record<string, Readonly<Record<string, Ent
     repair: {
       summary: "Repair the damaged database of a stopped peer",
       others: "salvage fix rescue",
+      unfinished: "the repair is incomplete; repeat it",
       load: async () => (await import("./repair.ts")).defineRepair,
     },
   },
 };
+
+/** The name of the command that a command line selects. */
+export function commandIn(words: readonly string[]): string | undefined {
+  return words.find((word) => !word.startsWith("-") && word !== "help");
+}
+
+/** See {@link Entry.unfinished}. */
+export function unfinishedBy(words: readonly string[]): string | undefined {
+  const name = commandIn(words) ?? "";
+  return Object.values(COMMAND_GROUPS).find((group) => Object.hasOwn(group, name))?.[name]?.unfinished;
+}

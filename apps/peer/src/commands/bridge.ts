@@ -13,7 +13,9 @@ import type { ExitCode } from "../exit-code.ts";
 import { usageError } from "../failure.ts";
 import { onStopSignal } from "../signals.ts";
 import { printJson, printLine } from "../stdout.ts";
+import { note } from "../terminal/note.ts";
 import { printable } from "../terminal/paint.ts";
+import { createProgressBar } from "../terminal/progress-bar.ts";
 import { count } from "../terminal/quantity.ts";
 import { findStore } from "../transfer/from/formats.ts";
 import { listStore } from "../transfer/from/read-store.ts";
@@ -31,6 +33,8 @@ interface BridgeCommandOptions extends ControlOptions {
 
 /** Minimum interval between progress lines. */
 const REPORT_MS = 1_000;
+/** Interval at which the end of the last comparison is checked. */
+const ENDING_POLL_MS = 100;
 
 export function defineBridge(command: Command, end: (code: ExitCode) => void): void {
   command
@@ -57,7 +61,8 @@ export function defineBridge(command: Command, end: (code: ExitCode) => void): v
 const helpText: readonly Block[] = [
   "A document is synced from the first time a client opens it on this peer. If it is empty here, the client waits until the other server has answered, so that no page inserts its template twice. Documents cannot be deleted while the bridge runs.",
   "With --json, prints one line after each change: {documents, equal, waiting, failed[{name, reason}], came, went, trouble, mayEnd}. `came` and `went` count the edits received from and sent to the other server. `trouble` is the last error. `mayEnd` means that the other server is no longer in use.",
-  "Exit codes: 0 all documents were equal at the end; 3 some were not; 4 no peer is running.",
+  "At Ctrl-C, the bridge stops delaying clients, and compares the documents that are not connected, about 20 a second. A second Ctrl-C gives up.",
+  "Exit codes: 0 all documents were equal at the end; 1 it gave up, or the store lacks a file; 3 some documents were not equal; 4 no peer is running.",
   examples(
     "yarrow bridge ws://localhost:1234 --data ./a",
     ["yarrow bridge ws://localhost:1234 --store /srv/yjs-db", "also sync all stored documents"],
@@ -75,7 +80,8 @@ async function bridge(
     throw usageError("the bridge must run on the peer's machine; use --data instead of --url");
   const server = { kind, url: checkServer(url) };
   const rooms = [...names, ...(documents === undefined ? [] : await readNames(documents))];
-  const stored = store === undefined ? [] : await readStored(store);
+  const { documents: stored = [], missing = [] } = store === undefined ? {} : await readStored(store);
+  for (const what of missing) note(`the store is incomplete, so documents may not be synced: ${printable(what)}`);
   const folder = spaceFolder({ data, space });
   // A bridge for the unlisted documents alone would report that all are equal, while those of the spaces are not synced.
   if (space === undefined) await withPeer({ data }, (peer) => replicaStatus(peer, space));
@@ -83,7 +89,11 @@ async function bridge(
   const running = new Bridge({ folder, server, rooms, stored, changed: () => wake() });
   const reporter = new Reporter(json === true);
   const ended = new AbortController();
-  const stop = onStopSignal();
+  const stop = onStopSignal(() => {
+    note("stopped before all documents were compared");
+    // This sends the close frames at once, so that the peer does not wait for the bridge to return.
+    void running.close();
+  });
   void stop.requested.then(() => ended.abort());
   try {
     await running.start();
@@ -94,9 +104,18 @@ async function bridge(
       await Promise.race([changed, delay(10 * REPORT_MS, undefined, { signal: ended.signal }).catch(() => {})]);
       await delay(REPORT_MS, undefined, { signal: ended.signal }).catch(() => {});
     }
+    running.beginToEnd();
+    const bar = createProgressBar(json === true);
+    while (running.isComparing) {
+      const { equal, documents: total } = running.report();
+      bar.at("comparing documents (Ctrl-C gives up)", equal, total);
+      await delay(ENDING_POLL_MS);
+    }
+    bar.end();
     const report = running.report();
     await reporter.print(report);
-    return report.equal === report.documents ? EXIT_CODES.good : EXIT_CODES.different;
+    if (report.equal < report.documents) return EXIT_CODES.different;
+    return missing.length === 0 ? EXIT_CODES.good : EXIT_CODES.failed;
   } finally {
     await running.close().finally(() => stop.release());
   }

@@ -5,7 +5,7 @@ import { withPeer } from "../control.ts";
 import type { ControlClient } from "../control.ts";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
-import { print, printLine } from "../stdout.ts";
+import { endWithReader, print, printLine } from "../stdout.ts";
 import { ink, printable } from "../terminal/paint.ts";
 import { count, formatBytes, formatInstant } from "../terminal/quantity.ts";
 import { formatTable } from "../terminal/table.ts";
@@ -47,6 +47,7 @@ const helpText: readonly Block[] = [
 ];
 
 async function listDocuments(options: DocumentsOptions): Promise<ExitCode> {
+  endWithReader();
   return withPeer(options, async (peer) => {
     if (options.json) await printAsJson(pages(peer, options));
     else await printAsTables(pages(peer, options), options.prefix);

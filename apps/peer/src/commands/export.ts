@@ -1,8 +1,8 @@
 /** `yarrow export`: writes documents as Yjs updates or Markdown files that other programs can read. */
 import { existsSync, statSync } from "node:fs";
-import { countDocuments, exportDocuments, exportStates, hasDocuments, YarrowError } from "@yarrow/core";
+import { countDocuments, exportDocuments, exportStates, hasDocuments, spaceOf, YarrowError } from "@yarrow/core";
 import type { ExportedState } from "@yarrow/core";
-import { storedReplicas } from "@yarrow/core/command";
+import { listNames, storedReplicas } from "@yarrow/core/command";
 import type { Command } from "commander";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
@@ -12,11 +12,11 @@ import { printJson, printLine } from "../stdout.ts";
 import { printable } from "../terminal/paint.ts";
 import { createProgressBar } from "../terminal/progress-bar.ts";
 import { count, formatBytes } from "../terminal/quantity.ts";
-import { findSource } from "../transfer/export-source.ts";
+import { describeUnreadable, findSource } from "../transfer/export-source.ts";
 import type { ExportSource } from "../transfer/export-source.ts";
 import { exportMarkdown } from "../transfer/markdown/export-markdown.ts";
-import { jsonLine, openExport, writeLine } from "../transfer/write-export.ts";
-import type { Exported, ExportTarget } from "../transfer/write-export.ts";
+import { openExport, stdoutTarget } from "../transfer/write-export.ts";
+import type { Exported } from "../transfer/write-export.ts";
 import { choiceOption, pathArgument, folderOptions, tlsCaOption } from "./options.ts";
 import type { ControlOptions } from "./options.ts";
 import { examples, addHelp } from "./help.ts";
@@ -85,7 +85,8 @@ export function defineExport(command: Command, end: (code: ExitCode) => void): v
 }
 
 const helpText: readonly Block[] = [
-  "Damaged documents are skipped and listed, and the exit code is then 1. With --json: {documents, bytes, damaged[]}, and with --full also {deleted}.",
+  "Damaged documents and unreadable spaces are skipped and listed, and the exit code is then 1. With --json: {documents, bytes, damaged[]}, and with --full also {deleted}.",
+  "JSON output that was stopped ends inside a line, so that its import fails. An export that fails at once writes nothing, so run a pipe with `bash -o pipefail -c`.",
   "Documents that have lost a part are exported and listed, with --json as {incomplete[]}.",
   'Each line has the form {"name":"notes/today","update":"…"}, where update is a Yjs V1 update in base64.',
   "With --full, lines have the keys name, incarnation, fence, content and companion instead. `yarrow import` merges them as replication would, so deleted documents stay deleted.",
@@ -95,9 +96,12 @@ const helpText: readonly Block[] = [
     "yarrow export notes.jsonl --data ./a",
     "yarrow export ./updates --format update --data ./a --prefix notes/",
     "yarrow export ./pages --format markdown --data ./a --prefix handbook/",
-    "yarrow export - --full --data ./a --prefix shop-7/ | yarrow import - --data ./b",
-    ["yarrow export - --prefix shop-7/ | yarrow import -", "copy a prefix into the new space of that name"],
-    "yarrow export - --from /backup/notes.backup | gzip > notes.jsonl.gz",
+    "bash -o pipefail -c 'yarrow export - --full --data ./a --prefix shop-7/ | yarrow import - --data ./b'",
+    [
+      "bash -o pipefail -c 'yarrow export - --prefix shop-7/ | yarrow import -'",
+      "copy a prefix into the new space of that name",
+    ],
+    "yarrow export notes.jsonl.gz --from /backup/notes.backup",
     [
       "yarrow backup rome.backup --url http://127.0.0.1:9464",
       "for a remote peer, take a backup first and export it with --from",
@@ -115,11 +119,16 @@ async function exportAll(place: string, options: ExportOptions): Promise<ExitCod
   }
   checkOptions(place, options);
   if (source.note !== undefined) process.stderr.write(`${source.note}\n`);
+  const lacking = describeUnreadable(source.unreadable);
+  for (const line of lacking) process.stderr.write(`${printable(line)}\n`);
   const { format, force = false } = options;
   const fail = (error: unknown): never => {
     throw explain(error, place);
   };
-  if (isMarkdownFolder(format)) return exportMarkdown(place, source, { ...options, format }).catch(fail);
+  if (isMarkdownFolder(format)) {
+    const code = await exportMarkdown(place, source, { ...options, format }).catch(fail);
+    return lacking.length === 0 ? code : EXIT_CODES.failed;
+  }
   const target = place === "-" ? stdoutTarget() : await openExport(place, format, force).catch(fail);
   const bar = createProgressBar(options.json ?? false);
   const stop = onStopSignal();
@@ -129,7 +138,9 @@ async function exportAll(place: string, options: ExportOptions): Promise<ExitCod
   try {
     const total = countDocuments(source.path, { spaces: source.spaces ?? [] });
     for (const [{ name, incomplete }, exported] of readAll(source, full)) {
-      if (stopped) throw new YarrowError("YARROW_BACKUP_FAILED", "the export was interrupted by a signal");
+      if (stopped)
+        throw new YarrowError("YARROW_BACKUP_FAILED", "the export was interrupted by a signal, and is incomplete");
+      if (source.unreadable?.has(spaceOf(name)) === true) continue;
       bar.at("exporting documents", result.documents, total);
       if (exported === undefined) {
         if (result.damaged.at(-1) !== name) result.damaged.push(name);
@@ -139,7 +150,8 @@ async function exportAll(place: string, options: ExportOptions): Promise<ExitCod
       if (incomplete && result.incomplete?.at(-1) !== name) (result.incomplete ??= []).push(name);
       addTo(result, exported);
     }
-    await target.finish();
+    const damage = result.damaged.length === 0 ? undefined : `it lacks the damaged ${listNames(result.damaged)}`;
+    await target.finish(lacking.length === 0 ? damage : "it lacks a space");
   } catch (error) {
     await target.discard();
     throw explain(error, place);
@@ -155,7 +167,7 @@ async function exportAll(place: string, options: ExportOptions): Promise<ExitCod
   )
     process.stderr.write(NOT_FULL);
   await report(place, options, result);
-  return result.damaged.length === 0 ? EXIT_CODES.good : EXIT_CODES.failed;
+  return result.damaged.length + lacking.length === 0 ? EXIT_CODES.good : EXIT_CODES.failed;
 }
 
 function isMarkdownFolder(format: ExportOptions["format"]): format is "markdown" | "text" {
@@ -198,7 +210,7 @@ function addTo(totals: Totals, exported: Exported): void {
 }
 
 function isSameFile(place: string, source: string): boolean {
-  if (!existsSync(place)) return false;
+  if (!existsSync(place) || !existsSync(source)) return false;
   const [one, other] = [statSync(place, { bigint: true }), statSync(source, { bigint: true })];
   return one.isFile() && one.dev === other.dev && one.ino === other.ino;
 }
@@ -223,13 +235,4 @@ function explain(error: unknown, place: string): unknown {
     cause: error,
     hint: "Check that the folder exists, is writable and has free space.",
   });
-}
-
-function stdoutTarget(): ExportTarget {
-  const nothing = (): Promise<void> => Promise.resolve();
-  return {
-    write: (name, exported) => writeLine(process.stdout, jsonLine(name, exported)),
-    finish: nothing,
-    discard: nothing,
-  };
 }

@@ -9,7 +9,7 @@ import { withPeer } from "../control.ts";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { usageError } from "../failure.ts";
-import { print, printJson, printLine } from "../stdout.ts";
+import { printCopy, printJson, printLine } from "../stdout.ts";
 import { printable } from "../terminal/paint.ts";
 import { formatBytes } from "../terminal/quantity.ts";
 import { formatTable } from "../terminal/table.ts";
@@ -159,8 +159,9 @@ async function get(name: string, id: string, options: FileOptions): Promise<Exit
   return withPeer(options, async (peer) => {
     const content = await peer.open("GET /files/{name}", { name, query: { file: id, deleted: options.deleted } });
     try {
-      for await (const chunk of content) await print(chunk as Uint8Array);
+      for await (const chunk of content) await printCopy(chunk as Uint8Array);
     } catch (cause) {
+      if (cause instanceof YarrowError && cause.code === "YARROW_BACKUP_FAILED") throw cause;
       throw new YarrowError("YARROW_PEER_UNREACHABLE", "the download was cut off, so the output is incomplete", {
         cause,
       });

@@ -17,6 +17,7 @@ import { createProgressBar } from "../terminal/progress-bar.ts";
 import { count, formatBytes } from "../terminal/quantity.ts";
 import { DESCRIPTIONS, KINDS, findStore } from "../transfer/from/formats.ts";
 import { readStore } from "../transfer/from/read-store.ts";
+import type { ReadOptions } from "../transfer/from/read-store.ts";
 import { AT_ONCE, importConcurrently } from "../transfer/import-concurrently.ts";
 import { importMarkdown } from "../transfer/markdown/import-markdown.ts";
 import { readImport } from "../transfer/read-import.ts";
@@ -60,6 +61,8 @@ interface Imported {
   superseded?: number;
   /** The documents with content that waits for missing updates, if there are any. */
   pending?: string[];
+  /** What another server's store lacks as a whole, if anything. */
+  missing?: string[];
 }
 
 /** Errors that concern a single document, so that the import of another server's store can continue. */
@@ -134,7 +137,7 @@ export function defineImport(command: Command, end: (code: ExitCode) => void): v
 const helpText: readonly Block[] = [
   "The input may also contain multi-line objects or arrays, and may be UTF-16 or gzipped. In a folder without documents.jsonl, each *.yupdate file is a document: notes/today.yupdate becomes notes/today. History is not transferred; use a backup to keep it.",
   "The output of `yarrow export --full` also has deletions, versions, authors and files. It is merged as replication would merge it, so it can delete and erase documents, and needs the right to manage them. If that would discard a document that shares only its name with the other one, it is skipped and listed, and the exit code is 1.",
-  `From another server's store, every document is imported in full. The store is only read, so the server may keep running; import again after stopping it to get the last changes. Unreadable documents are skipped and listed. Kinds of store:\n${DESCRIPTIONS.map((line) => `  ${line}`).join("\n")}`,
+  `From another server's store, every document is imported in full. The store is only read, so the server may keep running; import again after stopping it to get the last changes. Unreadable documents are skipped and listed. A LevelDB that lacks a file is imported as far as possible, with exit code 1, and with --json {missing[]}. Kinds of store:\n${DESCRIPTIONS.map((line) => `  ${line}`).join("\n")}`,
   "With --json: {documents, bytes, skipped[], leftOut[{name, reason}]}, and for a full export also {deleted, superseded}.",
   "A document that depends on updates which the input lacks is listed as incomplete, and with --json in pending[]. The exit code stays 0, and --dry-run does not detect it.",
   "A document that was deleted on this peer does not accept its old content. It is skipped and listed, and the exit code is 1; use --into to import it under another name. If too few peers confirm a document in time, the import stops with YARROW_COPIES_MISSING. Documents sent until then stay on this peer and replicate later.",
@@ -143,7 +146,7 @@ const helpText: readonly Block[] = [
   examples(
     "yarrow import notes.jsonl --data ./a",
     "yarrow import ./updates --data ./a --into restored/",
-    "ssh site-b yarrow export - | yarrow import - --data ./a",
+    "bash -o pipefail -c 'ssh site-b yarrow export - | yarrow import - --data ./a'",
     "yarrow import ./hocuspocus.sqlite --dry-run",
     "yarrow import ./handbook --format markdown --into handbook/ --data ./a",
   ),
@@ -165,17 +168,19 @@ async function importAll(place: string, options: ImportOptions): Promise<ExitCod
   const done = dryRun
     ? await mergeAll(checkOnly, place, options)
     : await withPeer({ ...options, atOnce: AT_ONCE }, (peer) => importInto(peer, place, options));
-  const { documents, bytes, leftOut, deleted, superseded, pending = [] } = done;
+  const { documents, bytes, leftOut, deleted, superseded, pending = [], missing = [] } = done;
   for (const { name, reason } of leftOut) process.stderr.write(`${sayLeftOut(name, reason)}\n`);
   if (leftOut.some(({ reason }) => reason.includes("an unrelated document"))) process.stderr.write(UNRELATED_HINT);
   for (const name of pending) process.stderr.write(`incomplete: ${printable(name)}\n`);
   if (pending.length > 0) process.stderr.write(PENDING_HINT);
+  for (const what of missing)
+    process.stderr.write(`the store is incomplete, and so is the import: ${printable(what)}\n`);
   const deletions = deleted ? ` and ${count(deleted, "deletion")}` : "";
   const rest = superseded ? `; ${superseded} had already been deleted here` : "";
   const summary = `${count(documents, "document")}${deletions}, ${formatBytes(bytes)}${rest}`;
   if (json) await printJson(done);
   else await printLine(`${dryRun ? "would merge" : "merged"} ${summary}`);
-  return leftOut.length === 0 ? EXIT_CODES.good : EXIT_CODES.failed;
+  return leftOut.length + missing.length === 0 ? EXIT_CODES.good : EXIT_CODES.failed;
 }
 
 const checkOnly: Merge = async (name, { update, state }) => {
@@ -212,9 +217,10 @@ async function mergeAll(merge: Merge, place: string, options: ImportOptions): Pr
     result.skipped.push(name);
     result.leftOut.push({ name, reason });
   };
+  const lacks = (what: string): void => void (result.missing ??= []).push(what);
   const bar = createProgressBar(options.json ?? false);
   try {
-    const { isStore, documents } = await openSource(place, options, leaveOut);
+    const { isStore, documents } = await openSource(place, options, { leaveOut, lacks });
     let isEmpty = true;
     const mergeOne = async (document: ImportedDocument): Promise<void> => {
       const { name, state, done, total } = document;
@@ -267,13 +273,13 @@ interface Source {
 async function openSource(
   place: string,
   { from, prefix }: ImportOptions,
-  leaveOut: (name: string, reason: string) => void,
+  report: Pick<ReadOptions, "leaveOut" | "lacks">,
 ): Promise<Source> {
   const say = (text: string): void => void process.stderr.write(`${printable(text)}\n`);
   const store = place === "-" && from === undefined ? undefined : await findStore(place, from);
   if (store === undefined) return { isStore: false, documents: readImport(place, (file) => say(`ignored: ${file}`)) };
   if (from === undefined) say(`read as --from ${store.format.kind}`);
-  return { isStore: true, documents: readStore(store, { prefix, leaveOut, say }) };
+  return { isStore: true, documents: readStore(store, { prefix, say, ...report }) };
 }
 
 const DELETED = "it was deleted here";

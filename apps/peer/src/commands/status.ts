@@ -8,7 +8,7 @@ import type { StatusReport } from "../control.ts";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { onStopSignal } from "../signals.ts";
-import { printJson, printLine } from "../stdout.ts";
+import { endWithReader, printJson, printLine } from "../stdout.ts";
 import { ink } from "../terminal/paint.ts";
 import { createScreen } from "../terminal/screen.ts";
 import { durationArgument, peerOptions } from "./options.ts";
@@ -68,6 +68,7 @@ async function showStatus(options: StatusOptions): Promise<ExitCode> {
 
 /** The peer must be running at first. After that, the watch continues across restarts. */
 async function watchStatus(options: StatusOptions): Promise<ExitCode> {
+  endWithReader();
   const stop = onStopSignal();
   const ended = new AbortController();
   void stop.requested.then(() => ended.abort());

@@ -2,9 +2,10 @@
 import { listNames, RECORDS_PAGE_MAX, YarrowError } from "@yarrow/core/command";
 import type { ControlClient } from "../control.ts";
 import { usageError } from "../failure.ts";
-import { print } from "../stdout.ts";
+import { printCopy } from "../stdout.ts";
 import { count } from "../terminal/quantity.ts";
 import { withSpinner } from "../terminal/spinner.ts";
+import { stdoutLines } from "../transfer/json-lines.ts";
 import { csvLine } from "./csv-line.ts";
 import { headerOf, leavesOf, NAME_COLUMN } from "./fields.ts";
 import { COLUMNS_MAX } from "./limits.ts";
@@ -29,16 +30,18 @@ export async function exportRecords(
 }
 
 async function printJsonLines(pages: Pages): Promise<void> {
-  for await (const page of pages) await print(page.map((record) => `${JSON.stringify(record)}\n`).join(""));
+  const lines = stdoutLines();
+  for await (const page of pages) await lines.add(page);
+  await lines.finish();
 }
 
 async function printJsonArray(pages: Pages): Promise<void> {
   let isEmpty = true;
   for await (const page of pages) {
-    await print(`${isEmpty ? "[" : ","}\n${page.map((record) => JSON.stringify(record)).join(",\n")}`);
+    await printCopy(`${isEmpty ? "[" : ","}\n${page.map((record) => JSON.stringify(record)).join(",\n")}`);
     isEmpty = false;
   }
-  await print(isEmpty ? "[]\n" : "\n]\n");
+  await printCopy(isEmpty ? "[]\n" : "\n]\n");
 }
 
 /** The rows wait in a spool, because the header needs the fields of all records. */
@@ -46,10 +49,10 @@ async function printCsv(pages: Pages): Promise<void> {
   using spool = new Spool();
   const headers = await withSpinner("reading records", spoolRows(pages, spool));
   // Without a byte order mark, Excel assumes a legacy code page.
-  await print(`\uFEFF${csvLine(headers)}`);
+  await printCopy(`\uFEFF${csvLine(headers)}`);
   for (const { text } of spool) {
     const cells = JSON.parse(text) as unknown[];
-    await print(
+    await printCopy(
       csvLine(
         headers.map((_, at) => cells[at]),
         { marksText: true },

@@ -1,7 +1,8 @@
 /** Decides what `yarrow export` reads from a data folder that may have spaces. */
 import { existsSync } from "node:fs";
-import { hasDocuments, spaceOf, YarrowError } from "@yarrow/core";
-import { listNames, storedReplicas, UNLISTED } from "@yarrow/core/command";
+import { join } from "node:path";
+import { countDocuments, hasDocuments, spaceOf, YarrowError } from "@yarrow/core";
+import { assertReadable, listNames, spaceFolder, storedReplicas, UNLISTED } from "@yarrow/core/command";
 import { storedSpaces } from "../commands/spaces.ts";
 import { hostedSpaces, withPeer } from "../control.ts";
 import type { StatusReport } from "../control.ts";
@@ -19,6 +20,8 @@ export interface ExportSource {
   readonly prefix: string | undefined;
   /** The spaces of `path` to read besides its unlisted documents. */
   readonly spaces?: readonly string[];
+  /** The spaces that the export covers but cannot read, with the reason. Their old unlisted copies must be left out. */
+  readonly unreadable?: ReadonlyMap<string | undefined, string>;
   /** Whether the documents belong to a space, in which case the export is full by default. */
   readonly isSpace: boolean;
   /** Says which parts of a folder with spaces are read. */
@@ -50,23 +53,53 @@ export async function findSource({ data, from, space, prefix }: SourceOptions): 
     const note = `exporting the documents from before ${named} became a space; --space ${named} exports the space itself`;
     return { path, prefix, isSpace: true, note };
   }
-  const status = from === undefined && (named !== undefined || stored.length > 0) ? await statusOf(data) : undefined;
+  const hasSpaces = stored.length > 0 || existsSync(join(path, "spaces"));
+  const status = from === undefined && (named !== undefined || hasSpaces) ? await statusOf(data) : undefined;
   // A space that is `away` has no folder, so only the running peer knows about it.
   if (status?.spaces?.some(({ name }) => name === named) === true) return { path, prefix, isSpace: true };
-  if (stored.length === 0 || (unlisted !== undefined && prefix?.includes("/") === true))
-    return { path, prefix, isSpace: false };
   // The folder of a space that is no longer hosted is out of date.
   const hosted = status === undefined ? stored : hostedSpaces(status);
+  if (stored.length + hosted.length === 0 || (unlisted !== undefined && prefix?.includes("/") === true))
+    return { path, prefix, isSpace: false };
   const covered = hosted.filter((name) => name.startsWith(prefix ?? ""));
   const hidden = covered.filter((name) => hasOwn(`${name}/`));
   const old = `; the copies from before ${listNames(hidden)} became spaces are left out, and --prefix NAME/ exports them`;
-  const note = `the export includes the spaces ${listNames(covered)}${hidden.length === 0 ? "" : old}`;
-  return { path, prefix, spaces: hosted, isSpace: false, note: covered.length === 0 ? undefined : note };
+  const failures = findUnreadable(path, hosted);
+  const spaces = hosted.filter((name) => !failures.has(name));
+  const unreadable = new Map([...failures].filter(([name]) => covered.includes(name)));
+  if (unlisted === undefined && spaces.length === 0 && failures.size > 0)
+    throw new YarrowError("YARROW_STORE_FAILED", describeUnreadable(failures).join("\n"));
+  const included = covered.filter((name) => spaces.includes(name));
+  const note = `the export includes the spaces ${listNames(included)}${hidden.length === 0 ? "" : old}`;
+  return { path, prefix, spaces, unreadable, isSpace: false, note: included.length === 0 ? undefined : note };
+}
+
+/** One line for each space. */
+export function describeUnreadable(unreadable: ExportSource["unreadable"]): string[] {
+  return Array.from(unreadable ?? [], ([space, reason]) => `the export lacks the space ${space}: ${reason}`);
+}
+
+function findUnreadable(path: string, spaces: readonly string[]): Map<string, string> {
+  const replicas = storedReplicas(path);
+  const unreadable = new Map<string, string>();
+  for (const space of spaces) {
+    const replica = replicas.get(space) ?? spaceFolder(path, space);
+    try {
+      assertReadable(replica);
+      countDocuments(replica, { spaces: [] });
+    } catch (error) {
+      if (!(error instanceof YarrowError)) throw error;
+      unreadable.set(space, error.message);
+    }
+  }
+  return unreadable;
 }
 
 /** Always has a prefix, because other peers may have replicated foreign names into the space. */
 function spaceSource(folder: string, space: string, prefix: string | undefined): ExportSource {
-  return { path: storedReplicas(folder).get(space)!, prefix: within(space, prefix), isSpace: true };
+  const path = storedReplicas(folder).get(space)!;
+  assertReadable(path);
+  return { path, prefix: within(space, prefix), isSpace: true };
 }
 
 function within(space: string, prefix = ""): string {

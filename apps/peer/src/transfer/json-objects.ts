@@ -71,7 +71,8 @@ export class JsonObjects {
 
   /** Errors: {@link JsonTextError} if an object or array is still open. */
   end(): void {
-    if (this.#braces > 0) throw new JsonTextError("starts an object that is never closed", this.#beginsAt);
+    if (this.#braces > 0)
+      throw new JsonTextError("starts an object that is never closed, so the input is incomplete", this.#beginsAt);
     if (this.#arrays > 0) throw new JsonTextError("ends inside an array; the file may be truncated", this.#line);
   }
 

@@ -9,7 +9,7 @@ import type { DocumentState } from "@yarrow/core";
 import { shellQuote, YarrowError, messageOf } from "@yarrow/core/command";
 import { FORM_HINT, readObjects } from "./read-objects.ts";
 import type { ReadObject } from "./read-objects.ts";
-import { DATABASE_FILE, LIST_FILE, UPDATE_SUFFIX } from "./write-export.ts";
+import { DATABASE_FILE, hasHash, LIST_FILE, UPDATE_SUFFIX } from "./write-export.ts";
 
 export interface ImportedDocument {
   readonly name: string;
@@ -78,6 +78,8 @@ function stateIn({ value, line }: ReadObject, place: string): DocumentState {
 async function* readFolder(folder: string, passOver: (file: string) => void): AsyncGenerator<ImportedDocument, void> {
   const list = join(folder, LIST_FILE);
   const files = existsSync(list) ? await readList(list) : await listFiles(folder, passOver);
+  if (files.length === 0 && (await readdir(folder)).some((file) => isUpdate(file) && !isStray(file)))
+    throw incompleteFolder(`${list} is empty, but its folder has updates`);
   for (const [done, { name, file }] of files.entries()) {
     const update = await readUpdate(join(folder, file));
     const isStray = basename(file).startsWith("._") && APPLE_DOUBLE.equals(update.subarray(0, APPLE_DOUBLE.length));
@@ -118,6 +120,8 @@ async function listFiles(folder: string, passOver: (file: string) => void): Prom
         : `Name each file after its document, as in notes%2Ftoday${UPDATE_SUFFIX}.`,
     });
   }
+  const hashed = updates.find((file) => hasHash(basename(file)));
+  if (hashed !== undefined) throw incompleteFolder(`${folder} has no ${LIST_FILE} with the name for ${hashed}`);
   for (const file of others) passOver(file);
   return updates.map((file) => ({ name: nameOf(file), file }));
 }
@@ -171,6 +175,12 @@ function bytesOf(update: unknown): Uint8Array | undefined {
   const numbers: unknown[] = "data" in update && Array.isArray(update.data) ? update.data : Object.values(update);
   const isBytes = numbers.every((byte) => Number.isInteger(byte) && (byte as number) >= 0 && (byte as number) < 256);
   return isBytes && numbers.length > 0 ? Uint8Array.from(numbers as number[]) : undefined;
+}
+
+function incompleteFolder(problem: string): YarrowError {
+  return new YarrowError("YARROW_UPDATE_INVALID", `the export is incomplete: ${problem}`, {
+    hint: `Copy or export the folder again. To import just these files, name each after its document, and leave out ${LIST_FILE}.`,
+  });
 }
 
 function invalid(place: string, line: number, what: string): YarrowError {

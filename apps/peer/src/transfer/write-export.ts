@@ -4,26 +4,29 @@
  */
 import assert from "node:assert";
 import { createHash } from "node:crypto";
-import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { mkdir, writeFile } from "node:fs/promises";
 import type { FileHandle } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
+import { unescape } from "node:querystring";
 import { gzipSync } from "node:zlib";
 import { YarrowError } from "@yarrow/core";
 import type { DocumentState } from "@yarrow/core";
 import {
   assertNoFolder,
+  doubtfulName,
   openFile,
+  setAsideError,
   restrictAccess,
   windowsPathProblem,
   removeAsync,
   renameAsync,
   syncFolder,
 } from "@yarrow/core/command";
+import { JsonLines, stdoutLines } from "./json-lines.ts";
 
 /** A line of a JSON Lines export, or of the list in a folder export. */
-export type ExportLine =
+type ExportLine =
   | { readonly name: string; readonly update: string }
   | { readonly name: string; readonly file: string }
   | ({ readonly name: string } & StateFields);
@@ -44,8 +47,11 @@ export type Exported = Uint8Array | DocumentState;
 
 export interface ExportTarget {
   write(name: string, exported: Exported): Promise<void>;
-  /** Renames the export to its final name. */
-  finish(): Promise<void>;
+  /**
+   * Renames the export to its final name. `doubt` says what it lacks, in which case it replaces no file. Errors:
+   * YARROW_BACKUP_FAILED if it is kept beside that file.
+   */
+  finish(doubt?: string): Promise<void>;
   /** Removes what was written. */
   discard(): Promise<void>;
 }
@@ -105,12 +111,16 @@ function alreadyExists(place: string, hint: string): YarrowError {
   return new YarrowError("YARROW_BACKUP_EXISTS", `${place} already exists`, { hint });
 }
 
-/** Writes a JSON line to a stream that the caller owns. */
-export async function writeLine(stream: NodeJS.WritableStream, line: ExportLine): Promise<void> {
-  if (!stream.write(`${JSON.stringify(line)}\n`)) await once(stream, "drain");
+export function stdoutTarget(): ExportTarget {
+  const lines = stdoutLines();
+  return {
+    write: (name, exported) => lines.add([jsonLine(name, exported)]),
+    finish: () => lines.finish(),
+    discard: () => Promise.resolve(),
+  };
 }
 
-export function jsonLine(name: string, exported: Exported): ExportLine {
+function jsonLine(name: string, exported: Exported): ExportLine {
   return exported instanceof Uint8Array ? { name, update: base64(exported) } : { name, ...stateFields(exported) };
 }
 
@@ -134,22 +144,25 @@ const BLOCK_LENGTH = 1_048_576;
 class LinesTarget implements ExportTarget {
   readonly #place: string;
   readonly #partial: string;
-  readonly #lines: FileHandle;
+  readonly #file: FileHandle;
+  readonly #lines = new JsonLines((text) => this.#append(text));
   readonly #packs: boolean;
   #waiting: string[] = [];
   #waitingLength = 0;
 
-  constructor(place: string, partial: string, lines: FileHandle) {
+  constructor(place: string, partial: string, file: FileHandle) {
     this.#place = place;
     this.#partial = partial;
-    this.#lines = lines;
+    this.#file = file;
     this.#packs = /\.gz$/i.test(place);
   }
 
-  async write(name: string, exported: Exported): Promise<void> {
-    const line = jsonLine(name, exported);
-    if (!this.#packs) return appendLine(this.#lines, line);
-    const text = `${JSON.stringify(line)}\n`;
+  write(name: string, exported: Exported): Promise<void> {
+    return this.#lines.add([jsonLine(name, exported)]);
+  }
+
+  async #append(text: string): Promise<void> {
+    if (!this.#packs) return this.#file.appendFile(text);
     this.#waiting.push(text);
     this.#waitingLength += text.length;
     if (this.#waitingLength >= BLOCK_LENGTH) await this.#writeBlock();
@@ -157,20 +170,23 @@ class LinesTarget implements ExportTarget {
 
   /** A gzip file may consist of several concatenated members. */
   async #writeBlock(): Promise<void> {
-    await this.#lines.appendFile(gzipSync(this.#waiting.join("")));
+    await this.#file.appendFile(gzipSync(this.#waiting.join("")));
     this.#waiting = [];
     this.#waitingLength = 0;
   }
 
-  async finish(): Promise<void> {
+  async finish(doubt?: string): Promise<void> {
+    await this.#lines.finish();
     if (this.#packs) await this.#writeBlock();
-    await this.#lines.sync();
-    await this.#lines.close();
-    await takeName(this.#partial, this.#place);
+    await this.#file.sync();
+    await this.#file.close();
+    if (doubt === undefined || !existsSync(this.#place)) return takeName(this.#partial, this.#place);
+    await takeName(this.#partial, doubtfulName(this.#place));
+    throw setAsideError(this.#place, doubt);
   }
 
   async discard(): Promise<void> {
-    await this.#lines.close();
+    await this.#file.close();
     await removeAsync(this.#partial, { force: true });
   }
 }
@@ -179,6 +195,7 @@ class FolderTarget implements ExportTarget {
   readonly #place: string;
   readonly #partial: string;
   readonly #list: FileHandle;
+  readonly #lines = new JsonLines((text) => this.#list.appendFile(text));
 
   constructor(place: string, partial: string, list: FileHandle) {
     this.#place = place;
@@ -190,10 +207,11 @@ class FolderTarget implements ExportTarget {
     assert(update instanceof Uint8Array, "a full export is written as lines");
     const file = fileNameOf(name);
     await writeFile(join(this.#partial, file), update, { mode: 0o600, flush: true });
-    await appendLine(this.#list, { name, file });
+    await this.#lines.add([{ name, file } satisfies ExportLine]);
   }
 
   async finish(): Promise<void> {
+    await this.#lines.finish();
     await this.#list.sync();
     await this.#list.close();
     syncFolder(this.#partial);
@@ -224,14 +242,22 @@ export function fileNameOf(name: string): string {
   if (process.platform === "win32" && windowsPathProblem(encoded + UPDATE_SUFFIX) !== undefined)
     encoded = `%${encoded.charCodeAt(0).toString(16).toUpperCase()}${encoded.slice(1)}`;
   if (plain && encoded.length <= FILE_NAME_BYTES_MAX) return encoded + UPDATE_SUFFIX;
-  const hash = createHash("sha256").update(name).digest("hex").slice(0, 16);
+  const hash = hashOf(name);
   return `${encoded.slice(0, FILE_NAME_BYTES_MAX - hash.length - 1).replace(/%.?$/, "")}-${hash}${UPDATE_SUFFIX}`;
+}
+
+/** Whether {@link fileNameOf} has added a hash to this file name. */
+export function hasHash(file: string): boolean {
+  const [, start, hash] = /^(.*)-([0-9a-f]{16})\.yupdate$/s.exec(file) ?? [];
+  // The hash of a shortened name cannot be checked. Up to two more characters go with an escape that was cut.
+  const cut = FILE_NAME_BYTES_MAX + UPDATE_SUFFIX.length - file.length;
+  return start !== undefined && (hashOf(unescape(start)) === hash || (cut >= 0 && cut <= 2));
+}
+
+function hashOf(name: string): string {
+  return createHash("sha256").update(name).digest("hex").slice(0, 16);
 }
 
 function openPrivate(file: string): Promise<FileHandle> {
   return openFile(file, "w", 0o600);
-}
-
-function appendLine(file: FileHandle, line: ExportLine): Promise<void> {
-  return file.appendFile(`${JSON.stringify(line)}\n`);
 }

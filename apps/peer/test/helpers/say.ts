@@ -27,11 +27,12 @@ export async function say(words: readonly string[]): Promise<Outcome> {
   }
 }
 
-/** The command line keeps these two listeners until its process exits. The returned function removes them. */
+/** The command line keeps these listeners until its process exits. The returned function removes them. */
 function watchLifetimeListeners(): () => void {
   const list = () => [
     ...process.listeners("SIGHUP").map((listener) => [process, "SIGHUP", listener]),
     ...process.stdout.listeners("error").map((listener) => [process.stdout, "error", listener]),
+    ...process.stderr.listeners("error").map((listener) => [process.stderr, "error", listener]),
   ];
   const before = new Set(list().map(([, , listener]) => listener));
   return () => {

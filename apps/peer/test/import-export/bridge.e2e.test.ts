@@ -1,5 +1,6 @@
 /** Moving from a y-websocket server while people write: the real one, stock clients on both sides, and cuts. */
 import { once } from "node:events";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { HocuspocusProvider } from "@hocuspocus/provider";
 import { Server } from "@hocuspocus/server";
@@ -226,6 +227,33 @@ test("[BRI6] more documents than may be connected at once take turns, and those 
   await until(() => bridge.report().equal === 4);
   for (const name of rooms) expect((await peer.show(name))?.roots["t"]?.value).toBe(name);
   expect(bridge.report()).toMatchObject({ documents: 4, came: 3, went: 1 });
+});
+
+test("[BRI338] at its end, it releases waiting clients and compares the documents that wait for their turn", async () => {
+  const rooms = ["first", "second"];
+  const [first] = rooms.map((room) => open(old.url, room));
+  first.text.insert(0, "early");
+  const bridge = await start({ rooms, documentsMax: 1 });
+  await until(() => bridge.report().equal === 2);
+  first.text.insert(5, " late");
+  await until(() => Buffer.from(old.stored.get("first")).includes("late"));
+  bridge.beginToEnd();
+  expect(bridge.report()).toMatchObject({ equal: 1, waiting: 1 });
+  // The bridge no longer takes this document on, so only a release admits its client.
+  const arriving = open(here(), "arriving");
+  await until(() => arriving.provider.synced && !bridge.isComparing);
+  expect(bridge.report()).toMatchObject({ documents: 2, equal: 2 });
+  expect((await peer.show("first"))?.roots["t"]?.value).toBe("early late");
+});
+
+test("[BRI338] a second signal ends the comparison with a failure, and the peer does not wait for the bridge", async () => {
+  const names = Array.from({ length: 400 }, (_, index) => `many-${index}`);
+  const running = await bench.start(["bridge", old.url, ...names, "--data", data]);
+  running.child.kill("SIGINT");
+  await running.until(() => running.stderr.includes("comparing documents"));
+  expect(await running.end("SIGINT")).toBe(1);
+  expect(running.stderr).toContain("stopped before all documents were compared");
+  await until(() => !existsSync(join(data, "bridge")));
 });
 
 test("[BRI1, BRI7] the other server's stored documents stay in sync, even if a user never stops typing", async () => {

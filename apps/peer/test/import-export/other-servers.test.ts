@@ -1,6 +1,16 @@
 /** Moving in from other servers, with stores that their own packages made: see `about` in `other-servers.json`. */
 import { randomBytes } from "node:crypto";
-import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, statSync, watch, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  watch,
+  writeFileSync,
+} from "node:fs";
 import type { FSWatcher } from "node:fs";
 import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
@@ -38,7 +48,8 @@ async function read(from: string, kind?: string): Promise<Read> {
   const store = await findStore(place(from), kind);
   if (store === undefined) throw new Error(`${from} is no store`);
   const leaveOut = (name: string): void => void result.leftOut.push(name);
-  for await (const { name, update } of readStore(store, { leaveOut, say: (text) => result.said.push(text) })) {
+  const note = (text: string): void => void result.said.push(text);
+  for await (const { name, update } of readStore(store, { leaveOut, lacks: note, say: note })) {
     const doc = new Y.Doc();
     Y.applyUpdate(doc, update);
     result.documents[name] = { t: doc.getText("t").toJSON(), m: doc.getMap("m").toJSON() };
@@ -170,6 +181,36 @@ test("[CLI61] a LevelDB that cannot be opened is repaired in the copy, and left 
   expect(Object.keys(documents)).toHaveLength(4);
   expect(said[1]).toContain("the database is damaged");
   expect(lookAt("damaged")).toBe(files);
+});
+
+test.each([
+  [/^\d+\.log$/, /\*\.log with the latest writes is missing/],
+  [/\.ldb$/, /missing files.*\d+\.ldb/],
+  [/^CURRENT$/, /CURRENT is missing/],
+  [/^MANIFEST/, /MANIFEST-\* is missing/],
+])("[CLI335] a LevelDB without %s is read as far as possible, and the import fails", async (pattern, message) => {
+  const folder = place(`lacking-${randomBytes(4).toString("hex")}`);
+  cpSync(place("y-leveldb"), folder, { recursive: true });
+  const importIt = () => say(["import", folder, "--dry-run", "--json"]);
+  // Each start turns the log into a table, so this gives the store two tables.
+  const level = new ClassicLevel(folder);
+  await level.put("another key", "value");
+  await level.close();
+  await level.open();
+  await level.close();
+  expect(JSON.parse((await importIt()).stdout)).not.toHaveProperty("missing");
+  rmSync(
+    join(
+      folder,
+      readdirSync(folder).findLast((file) => pattern.test(file)),
+    ),
+  );
+  const { code, stdout, stderr } = await importIt();
+  expect([code, stderr]).toEqual([1, expect.stringMatching(message)]);
+  expect(JSON.parse(stdout)).toMatchObject({
+    documents: 4,
+    missing: expect.arrayContaining([expect.stringMatching(message)]),
+  });
 });
 
 test("[CLI62] two names that would collide stop an import before it begins, unless one is excluded", async () => {

@@ -8,7 +8,7 @@ export interface BackupOptions {
   /** The read rate limit. Default: {@link BACKUP_BYTES_PER_SECOND}. Infinity means no limit. */
   readonly maxBytesPerSecond?: number | undefined;
   /**
-   * Replace an existing file. Default false. If the new backup is [doubtful](../storage.md#doubtful-backups), it is
+   * Replace an existing file. Default false. If the new backup is [doubtful](storage.md#doubtful-backups), it is
    * saved as `FILE.doubtful` instead, and the call rejects with YARROW_BACKUP_FAILED.
    */
   readonly force?: boolean | undefined;

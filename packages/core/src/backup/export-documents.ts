@@ -1,14 +1,15 @@
 /**
  * Exports documents as Yjs updates, from a data folder (even while its peer runs) or from a backup. It uses short read
  * transactions, so each document is consistent but different documents may be from different moments. For a consistent
- * snapshot of all documents, export a backup.
+ * snapshot of all documents, export a backup. A document that lives throughout is exported under at least one of its
+ * names (`export-progress.ts`).
  *
  * A source with spaces is read as its peer serves it: each space in place of the unlisted documents under its name.
  */
 import fs from "node:fs";
 import path from "node:path";
 import Database from "better-sqlite3";
-import { YarrowError } from "@yarrow/protocol";
+import { isAlive, YarrowError } from "@yarrow/protocol";
 import { compareNames, encodeCopy, isOriginMark, listVisible } from "@yarrow/replica";
 import type { DocumentRow } from "@yarrow/replica";
 import type { ExportedState } from "../api/transfer.ts";
@@ -18,11 +19,13 @@ import { uploadsOf } from "../features/files/list-files.ts";
 import { exportedFilesOf } from "../features/lineage/export-files.ts";
 import { exportMove } from "../features/moves/export-move.ts";
 import { spaceOf, UNLISTED } from "../scopes/space-name.ts";
+import { ExportProgress } from "./export-progress.ts";
 import { isDatabase } from "./manifest.ts";
 import { storedReplicas } from "./stored-spaces.ts";
 import { refuseInUse } from "./verify-backup.ts";
 import { readDocument, unlessDamaged } from "../documents/reader.ts";
 import { withSnapshot, withFileSnapshot } from "../store/connections/snapshots.ts";
+import type { SnapshotStore } from "../store/connections/snapshots.ts";
 import { translateError } from "../store/connections/sqlite-error.ts";
 import { DATABASE_FILE, isCutToNothing } from "../store/database-file.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
@@ -68,15 +71,30 @@ interface Position {
   readonly name: string;
   readonly companion?: string | undefined;
   readonly storedName: string;
+  /** Set for the document itself. */
+  readonly row?: DocumentRow;
 }
+
+interface PageEntry {
+  readonly position: Position;
+  readonly exported: ReadState;
+}
+
+type Reader = <T>(read: (store: SnapshotStore) => T) => T;
+
+/** Lists a page of the documents after a name. */
+type ListPage = (store: SqliteStore, after: string | undefined) => DocumentRow[];
 
 /** A read transaction ends after this many documents or bytes. Memory use is this plus one document. */
 const PAGE_DOCUMENTS = 100;
 const PAGE_BYTES = 8 * 1024 * 1024;
+/** Passes over the documents that have appeared during the previous pass. Each is normally far shorter than that one. */
+const PASSES_MAX = 32;
 
 /**
- * Yields the live documents by name. `source` is a data folder, a backup or a backup set. Errors: YARROW_CONFIG_INVALID,
- * YARROW_BACKUP_DAMAGED, YARROW_STORE_FAILED.
+ * Yields the live documents by name. Those that are renamed meanwhile may follow later. `source` is a data folder, a
+ * backup or a backup set. Errors: YARROW_CONFIG_INVALID, YARROW_BACKUP_DAMAGED, YARROW_BACKUP_FAILED,
+ * YARROW_STORE_FAILED.
  */
 export function* exportDocuments(
   source: string,
@@ -180,7 +198,7 @@ function* readRanges(
   for (const space of spaces) yield* read(space);
 }
 
-function readerOf(source: string): <T>(read: (store: SqliteStore) => T) => T {
+function readerOf(source: string): Reader {
   const isFile = fs.statSync(source, { throwIfNoEntry: false })?.isFile() === true;
   if (!isFile && !fs.existsSync(path.join(source, DATABASE_FILE))) {
     throw new YarrowError("YARROW_CONFIG_INVALID", `${source} is not a data folder: it has no ${DATABASE_FILE}`);
@@ -214,25 +232,70 @@ function explain(error: unknown, source: string, isFile: boolean): unknown {
 }
 
 function* readPages(source: string, selection: Selection): Generator<ReadState, void> {
+  const { prefix, isFull } = selection;
   const read = readerOf(source);
+  const progress = new ExportProgress(
+    prefix,
+    read((store) => store.lastSequence()),
+  );
+  let list: ListPage = (store, after) =>
+    listVisible(store, {
+      prefix,
+      ...(after !== undefined && { after }),
+      include: isFull ? "all" : "alive",
+      limit: PAGE_DOCUMENTS,
+    });
+  for (let pass = 1; pass <= PASSES_MAX; pass++) {
+    for (const {
+      position: { row },
+      exported,
+    } of readPass(read, selection, list)) {
+      // Only a full export can say that a document replaces another of its name. Otherwise an import would merge them.
+      if (row !== undefined && !isFull && progress.hasName(row)) throw overtaken(`${row.name} was replaced`);
+      if (row !== undefined) progress.add(row);
+      yield exported;
+    }
+    const missed = read((store) => progress.takeMissed(store));
+    if (missed.length === 0) return;
+    list = listerOf(missed.map(({ name }) => name));
+  }
+  throw overtaken("documents kept being renamed or deleted");
+}
+
+function* readPass(read: Reader, selection: Selection, list: ListPage): Generator<PageEntry, void> {
   let after: Position | undefined;
   for (;;) {
-    const page = read((store) => readPage(store, selection, after));
+    const page = read((store) => readPage(store, selection, list, after));
     if (page.length === 0) return;
-    for (const { exported } of page) yield exported;
+    yield* page;
     after = page.at(-1)?.position;
   }
 }
 
-function readPage(
-  store: SqliteStore,
-  selection: Selection,
-  after: Position | undefined,
-): { position: Position; exported: ReadState }[] {
+/** Lists those of the sorted names that are still alive. */
+function listerOf(names: readonly string[]): ListPage {
+  return (store, after) => {
+    const rows: DocumentRow[] = [];
+    const start = after === undefined ? 0 : names.indexOf(after) + 1;
+    for (let at = start; at < names.length && rows.length < PAGE_DOCUMENTS; at++) {
+      const row = store.readDocument(names[at]!);
+      if (row !== undefined && isAlive(row.incarnation)) rows.push(row);
+    }
+    return rows;
+  };
+}
+
+function overtaken(what: string): YarrowError {
+  return new YarrowError("YARROW_BACKUP_FAILED", `the export is incomplete, because ${what} while it ran`, {
+    hint: "Run it again, or take a backup and export that.",
+  });
+}
+
+function readPage(store: SqliteStore, selection: Selection, list: ListPage, after: Position | undefined): PageEntry[] {
   const keepDeleted = store.readKeepDeleted() === "now";
   const page = [];
   let bytes = 0;
-  for (const position of positionsAfter(store, selection, after)) {
+  for (const position of positionsAfter(store, selection, list, after)) {
     const exported = readState(store, position, keepDeleted);
     const { state } = exported;
     const files = selection.countsFiles === true ? countFiles(store, position.name) : undefined;
@@ -251,14 +314,14 @@ function countFiles(store: SqliteStore, name: string): number {
 /** Yields at least a page of positions, or all that remain. A page may end among one document's companions. */
 function* positionsAfter(
   store: SqliteStore,
-  { prefix, isFull }: Selection,
+  { isFull }: Selection,
+  list: ListPage,
   after: Position | undefined,
 ): Generator<Position, void> {
   const unfinished = isFull && after !== undefined ? store.readDocument(after.name) : undefined;
   if (unfinished !== undefined) yield* companionsOf(store, unfinished, after?.companion);
-  const from = after === undefined ? {} : { after: after.name };
-  for (const row of listVisible(store, { prefix, ...from, include: isFull ? "all" : "alive", limit: PAGE_DOCUMENTS })) {
-    yield { name: row.name, storedName: row.name };
+  for (const row of list(store, after?.name)) {
+    yield { name: row.name, storedName: row.name, row };
     if (isFull) yield* companionsOf(store, row, undefined);
   }
 }

@@ -5,9 +5,10 @@
 import fs from "node:fs";
 import path from "node:path";
 import { YarrowError } from "@yarrow/protocol";
+import { messageOf } from "../base/errors/error-message.ts";
 import { usablePath } from "../base/files/windows-path.ts";
 import { SPACES_FOLDER, spaceFolder, spaceNameProblem, UNLISTED } from "../scopes/space-name.ts";
-import { DATABASE_FILE } from "../store/database-file.ts";
+import { DATABASE_FILE, LOCK_FILE } from "../store/database-file.ts";
 
 /** Holds `{ "spaces": [NAME, …] }`. */
 export const BACKUP_SET_INDEX = "backup-set.json";
@@ -23,15 +24,28 @@ export function backupInSet(folder: string, space: string): string {
 
 /**
  * Maps each space, and `_unlisted`, to its data folder or backup file. It is empty for anything but a data folder or a
- * backup set. Errors: YARROW_BACKUP_DAMAGED.
+ * backup set. It includes the replicas that cannot be read, so that no command passes over them. Errors:
+ * YARROW_BACKUP_DAMAGED.
  */
 export function storedReplicas(source: string): Map<string, string> {
   if (isBackupSet(source)) return new Map(readIndex(source).map((space) => [space, backupInSet(source, space)]));
   const parent = path.join(source, SPACES_FOLDER);
-  const spaces = fs.existsSync(parent) ? fs.readdirSync(parent).filter((name) => !spaceNameProblem(name)) : [];
+  const spaces = hasEntry(parent) ? fs.readdirSync(parent).filter((name) => !spaceNameProblem(name)) : [];
   const folders = spaces.toSorted().map((space) => [space, spaceFolder(source, space)] as const);
-  const all = [[UNLISTED, source] as const, ...folders];
-  return new Map(all.filter(([, folder]) => fs.existsSync(path.join(folder, DATABASE_FILE))));
+  const unlisted = hasEntry(path.join(source, DATABASE_FILE)) ? [[UNLISTED, source] as const] : [];
+  return new Map([...unlisted, ...folders.filter(([, folder]) => mayBeSpace(folder))]);
+}
+
+/** Errors: YARROW_STORE_FAILED unless this process can read the replica's database or backup file. */
+export function assertReadable(replica: string): void {
+  try {
+    fs.accessSync(fs.statSync(replica).isFile() ? replica : path.join(replica, DATABASE_FILE), fs.constants.R_OK);
+  } catch (cause) {
+    throw new YarrowError("YARROW_STORE_FAILED", `the database cannot be read: ${messageOf(cause)}`, {
+      cause,
+      hint: "Mount its disk, or correct the owner of its folder. If the space no longer exists, remove the folder.",
+    });
+  }
 }
 
 /**
@@ -48,6 +62,26 @@ export async function restoreTogether<T>(folder: string, fill: (staging: string)
     return result;
   } finally {
     target.release();
+  }
+}
+
+/** An unmounted disk leaves an empty folder or a dangling link. A file, or a folder with other content, is no space. */
+function mayBeSpace(folder: string): boolean {
+  try {
+    const names = fs.readdirSync(folder).filter((name) => name !== "lost+found");
+    return names.length === 0 || names.includes(DATABASE_FILE) || names.includes(LOCK_FILE);
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code !== "ENOTDIR";
+  }
+}
+
+/** Unlike `existsSync`, it is true for a dangling link. */
+function hasEntry(file: string): boolean {
+  try {
+    fs.lstatSync(file);
+    return true;
+  } catch {
+    return false;
   }
 }
 

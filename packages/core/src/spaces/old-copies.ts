@@ -72,7 +72,7 @@ export async function followErasure(
 export function describeUncopied(name: string, space: PeerBackend, root: PeerBackend | undefined): string | undefined {
   const first = root?.firstStored(`${name}/`);
   if (first === undefined || space.isKnown(first)) return undefined;
-  const copy = `yarrow export - --prefix ${name}/ | yarrow import -`;
+  const copy = `bash -o pipefail -c 'yarrow export - --prefix ${name}/ | yarrow import -'`;
   return `documents from before ${name} became a space are hidden until you copy them into it: \`${copy}\``;
 }
 

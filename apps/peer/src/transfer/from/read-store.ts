@@ -2,13 +2,15 @@
 import { YarrowError, joinUpdates, messageOf } from "@yarrow/core/command";
 import type { ImportedDocument } from "../read-import.ts";
 import type { FoundStore } from "./formats.ts";
-import type { StoredDocument } from "./store-format.ts";
+import type { OpenStore, StoredDocument } from "./store-format.ts";
 
 export interface ReadOptions {
   /** Read only names that start with this prefix. */
   readonly prefix?: string | undefined;
   /** Called for each document that cannot be read. */
   readonly leaveOut: (name: string, reason: string) => void;
+  /** Called for each part that the store lacks as a whole. */
+  readonly lacks: (what: string) => void;
   /** Receives notes for the user about how the store is read. */
   readonly say: (text: string) => void;
 }
@@ -18,10 +20,11 @@ export interface ReadOptions {
  */
 export async function* readStore(
   { place, format }: FoundStore,
-  { prefix = "", leaveOut, say }: ReadOptions,
+  { prefix = "", leaveOut, lacks, say }: ReadOptions,
 ): AsyncGenerator<ImportedDocument, void> {
   const store = await format.open(place, say);
   try {
+    for (const what of store.missing ?? []) lacks(what);
     const documents = store.documents.filter(({ name }) => name.startsWith(prefix));
     refuseNameCollisions(documents);
     for (const [done, { name, read }] of documents.entries()) {
@@ -45,10 +48,10 @@ export async function* readStore(
 export async function listStore(
   { place, format }: FoundStore,
   say: (text: string) => void,
-): Promise<readonly Pick<StoredDocument, "name" | "storedName">[]> {
+): Promise<Omit<OpenStore, "close">> {
   const store = await format.open(place, say);
   await store.close();
-  return store.documents;
+  return store;
 }
 
 function refuseNameCollisions(documents: readonly StoredDocument[]): void {

@@ -5,7 +5,7 @@ import { constants, copyFile, mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { removeSync, YarrowError } from "@yarrow/core/command";
-import { onStopSignal } from "../../signals.ts";
+import { endBy, onStopSignal } from "../../signals.ts";
 
 /** Retries of the removal. Each waits 100 ms longer than the previous one. */
 const REMOVALS_MAX = 5;
@@ -26,8 +26,7 @@ export async function createScratch(): Promise<Scratch> {
   };
   void stop.requested.then((signal) => {
     remove();
-    // Windows cannot send the signals of its console.
-    process.kill(process.pid, process.platform === "win32" ? "SIGTERM" : signal);
+    endBy(signal);
   });
   const keepOnly = async (files: ReadonlySet<string>): Promise<void> => {
     for (const file of await readdir(folder)) if (!files.has(file)) await rm(join(folder, file));

@@ -32,6 +32,8 @@ export interface StoredDocument {
 
 export interface OpenStore {
   readonly documents: readonly StoredDocument[];
+  /** What the store lacks as a whole, so that it is unknown which documents are affected. */
+  readonly missing?: readonly string[];
   readonly close: () => Promise<void>;
 }
 

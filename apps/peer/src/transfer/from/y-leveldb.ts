@@ -9,7 +9,7 @@
  */
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { YarrowError } from "@yarrow/core/command";
+import { messageOf, YarrowError } from "@yarrow/core/command";
 import type { ClassicLevel } from "classic-level";
 import { createEncoder, toUint8Array, writeUint32BigEndian, writeUint8, writeVarString } from "lib0/encoding";
 import { copyInto, createScratch } from "./scratch.ts";
@@ -24,6 +24,7 @@ type Level = ClassicLevel<Buffer, Buffer>;
 const PARTS = /^(?:CURRENT|MANIFEST-\d+|\d+\.(?:ldb|sst|log))$/;
 const MANIFEST = /^MANIFEST-\d+$/;
 const TABLE = /\.(?:ldb|sst)$/;
+const LOG = /^\d+\.log$/;
 /** How often the copy is refreshed if the server changes its files meanwhile, which it does every few megabytes. */
 const ATTEMPTS = 10;
 /** The type tags of key parts. */
@@ -34,16 +35,20 @@ const NUMBER_MAX = 2 ** 32 - 1;
 export const yLeveldb: StoreFormat = {
   kind: "y-leveldb",
   description: "the folder of a y-websocket server (YPERSISTENCE)",
-  recognizes: ({ files = [] }) => files.includes("CURRENT") && files.some((file) => MANIFEST.test(file)),
+  recognizes: ({ files = [] }) => isLevel(files),
   open: async ({ path, files = [] }, say) => {
-    if (!files.includes("CURRENT")) throw new YarrowError("YARROW_USAGE", `${path} is not a LevelDB folder`);
+    if (!files.some((file) => PARTS.test(file)))
+      throw new YarrowError("YARROW_USAGE", `${path} is not a LevelDB folder`);
     const Level = await loadLevel();
     const scratch = await createScratch();
     try {
       say(`reading a copy of ${path} in ${scratch.folder}, because opening a LevelDB writes to it`);
       await copyWhole(path, scratch);
+      const missing = missingFiles(await readdir(scratch.folder));
       const level: Level = new Level(scratch.folder, { keyEncoding: "buffer", valueEncoding: "buffer" });
-      await level.open({ createIfMissing: false }).catch(async () => {
+      await level.open({ createIfMissing: false }).catch(async (error: Error) => {
+        // LevelDB checks the tables against the manifest, and its error names one that is missing.
+        missing.push(messageOf(error.cause ?? error).replaceAll(scratch.folder, path));
         say("the database is damaged; repairing the copy, but documents may lack some content");
         await Level.repair(scratch.folder);
         await level.open({ createIfMissing: false });
@@ -57,13 +62,28 @@ export const yLeveldb: StoreFormat = {
         await level.close();
         scratch.remove();
       };
-      return { documents, close };
+      return { documents, missing, close };
     } catch (error) {
       scratch.remove();
       throw error;
     }
   },
 };
+
+/** Also recognizes a copy that lacks CURRENT or the manifest. */
+function isLevel(files: readonly string[]): boolean {
+  const parts = files.filter((file) => PARTS.test(file));
+  return parts.length > 1 && parts.some((file) => file === "CURRENT" || MANIFEST.test(file));
+}
+
+/** A LevelDB always has these files, but opens without its log as if nothing had been written since the last table. */
+function missingFiles(files: readonly string[]): string[] {
+  return [
+    ...(files.includes("CURRENT") ? [] : ["CURRENT is missing"]),
+    ...(files.some((file) => MANIFEST.test(file)) ? [] : ["MANIFEST-* is missing"]),
+    ...(files.some((file) => LOG.test(file)) ? [] : ["the file *.log with the latest writes is missing"]),
+  ];
+}
 
 /** An optional dependency, because few users need it and it is native code. */
 async function loadLevel(): Promise<typeof ClassicLevel> {

@@ -1,7 +1,7 @@
 /** `yarrow export --format markdown` or `text`: writes each page as a file, in a folder for each part of its name. */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { countDocuments, YarrowError } from "@yarrow/core";
+import { countDocuments, spaceOf, YarrowError } from "@yarrow/core";
 import { loadMarkdownExport, removeAsync, syncFolder } from "@yarrow/core/command";
 import type { ExitCode } from "../../exit-code.ts";
 import { onStopSignal } from "../../signals.ts";
@@ -40,7 +40,7 @@ const ATTACHED = "`yarrow files get` downloads them";
 /** Errors: YARROW_BACKUP_EXISTS, YARROW_BACKUP_FAILED, and those of the source and of the file system. */
 export async function exportMarkdown(
   place: string,
-  { path, prefix = "", spaces = [] }: ExportSource,
+  { path, prefix = "", spaces = [], unreadable }: ExportSource,
   { format, root, flattenTables, lossy, json = false }: MarkdownExportOptions,
 ): Promise<ExitCode> {
   const documents = (await loadMarkdownExport()).exportMarkdown(path, prefix, { spaces, format, root, flattenTables });
@@ -58,6 +58,7 @@ export async function exportMarkdown(
     let done = 0;
     for (const { name, rendering, files } of documents) {
       if (isStopped) throw new YarrowError("YARROW_BACKUP_FAILED", "the export was interrupted by a signal");
+      if (unreadable?.has(spaceOf(name)) === true) continue;
       bar.at("exporting documents", done++, total);
       if (rendering.kind === "other") findings.add("ignored", { name, reason: OTHER_CONTENT[format] });
       if (rendering.kind === "failed") findings.add("leftOut", { name, reason: rendering.reason });
@@ -96,9 +97,14 @@ export async function exportMarkdown(
   return findings.report(totals, summary);
 }
 
-/** Names must come in order. Those of one folder then follow each other, and only the current path is remembered. */
+/**
+ * Names come in order, so those of one folder follow each other, and only the entries along the current path are
+ * remembered. A folder is opened again only for a document that was renamed during the export.
+ */
 class FileTree {
   readonly #open: OpenFolder[];
+  /** The paths of the folders, by the start of the names that they hold. */
+  readonly #folders = new Map<string, string>();
 
   constructor(path: string) {
     this.#open = [{ part: "", path, taken: new Map() }];
@@ -112,8 +118,11 @@ class FileTree {
     while (shared < folders.length && this.#open[shared + 1]?.part === folders[shared]) shared++;
     this.close(shared + 1);
     for (const part of folders.slice(shared)) {
-      const path = await this.#create(part, "", (folder) => mkdir(folder, { mode: 0o700 }));
+      const start = folders.slice(0, this.#open.length).join("/");
+      const path =
+        this.#folders.get(start) ?? (await this.#create(part, "", (folder) => mkdir(folder, { mode: 0o700 })));
       if (path === undefined) return false;
+      this.#folders.set(start, path);
       this.#open.push({ part, path, taken: new Map() });
     }
     const options = { flag: "wx", mode: 0o600, flush: true };

@@ -36,7 +36,7 @@ export function snapshotTask<Args extends unknown[], T>(
 }
 
 /** Like `withSnapshot`, for a database file, such as a backup. Its schema is checked first, because no peer has opened it. */
-export function withFileSnapshot<T>(file: string, read: (store: SqliteStore) => T): T {
+export function withFileSnapshot<T>(file: string, read: (store: SnapshotStore) => T): T {
   return readOnce(new SnapshotReader(file, {}), read);
 }
 
@@ -49,17 +49,26 @@ function readOnce<T>(reader: SnapshotReader, read: (store: SnapshotStore) => T):
 }
 
 export class SnapshotStore extends SqliteStore {
+  readonly #connection: Connection;
   readonly #fenceChanges: FenceChanges;
   #latest: { readonly name: string; readonly row: DocumentRow | undefined } | undefined;
 
   constructor(parts: SqliteStoreParts) {
     super(parts);
+    this.#connection = parts.connection;
     this.#fenceChanges = new FenceChanges(parts.connection);
   }
 
   /** See `fence-changes.ts`. */
   listFenceChanges(after: ArrivalSequence, limit: number): ArrivalRow[] {
     return this.#fenceChanges.list(after, limit);
+  }
+
+  /** The names of the documents that have changed after a sequence, in order. It scans the whole table. */
+  listChanged(after: ArrivalSequence): string[] {
+    if (this.lastSequence() === after) return [];
+    const changed = "SELECT name FROM document NOT INDEXED WHERE last_sequence > ? ORDER BY name";
+    return this.#connection.query<[name: string]>(changed).all(after).flat();
   }
 
   /** A task asks for the record of its document many times, and a snapshot always gives the same answer. */
