@@ -4,7 +4,7 @@ import type { ClientInternals } from "../document/internals.ts";
 import { LastingRequester } from "../net/lasting-requester.ts";
 import type { Call, RequestError } from "../net/requester.ts";
 import type { Token } from "../net/token.ts";
-import { overlap } from "../storage/forgotten.ts";
+import { overlap, watchForgotten } from "../storage/forgotten.ts";
 import type { Forgotten } from "../storage/forgotten.ts";
 import { SILENCE_MS, UPLOAD_BYTES_PER_MS } from "../wire/collection-limits.ts";
 
@@ -87,7 +87,7 @@ export class Requests extends LastingRequester {
       signal,
       isLarge: !isWrite && !isPoll,
     };
-    const isOutdated = this.#forgotten.watch((prefix) => overlap(prefix, this.#prefix));
+    const isOutdated = watchForgotten(this.#forgotten, (prefix) => overlap(prefix, this.#prefix));
     if (isWrite) this.selectBest();
     try {
       const lines = isPoll ? this.poll<Line>(route, call) : this.lines<Line>(route, call);

@@ -13,7 +13,7 @@
 import * as Y from "yjs";
 import { areInvisible, marksIn } from "./invisible-deletions.ts";
 import type { Deletion, Mark } from "./invisible-deletions.ts";
-import { addRanges, missingFrom, rangesIn } from "./ranges.ts";
+import { addRanges, missingFrom, rangeOf, rangesIn, rangesOf } from "./ranges.ts";
 import type { Range, RangeSet } from "./ranges.ts";
 
 interface Change {
@@ -65,8 +65,7 @@ export class Acknowledgements {
     const ranges = deletedRanges(ds);
     for (const struct of structs) {
       // Anything else is a placeholder for a gap in the update.
-      if (struct instanceof Y.Item || struct instanceof Y.GC)
-        ranges.push([struct.id.client, struct.id.clock, struct.id.clock + struct.length]);
+      if (struct instanceof Y.Item || struct instanceof Y.GC) ranges.push(rangeOf(struct));
     }
     this.#add(ranges);
   }
@@ -107,8 +106,6 @@ function deletionOf([key, start, end]: Range): Deletion {
   return [-1 - key, start, end];
 }
 
-function deletedRanges({ clients }: Y.Transaction["deleteSet"]): Range[] {
-  return [...clients].flatMap(([client, items]) =>
-    items.map(({ clock, len }): Range => [-1 - client, clock, clock + len]),
-  );
+function deletedRanges(deleteSet: Y.Transaction["deleteSet"]): Range[] {
+  return rangesOf(deleteSet).map(([client, start, end]) => [-1 - client, start, end]);
 }

@@ -2,6 +2,7 @@
 import { areUnrelated } from "../base/record-writers.ts";
 import { clientClosed, clientError } from "../base/store.ts";
 import { isFull } from "../storage/backend.ts";
+import { watchForgotten } from "../storage/forgotten.ts";
 import type { Forgotten } from "../storage/forgotten.ts";
 import { asBlob, hasBlobs, isReadable, urlOf } from "./bytes.ts";
 import type { FileData } from "./bytes.ts";
@@ -103,7 +104,7 @@ export class FileCache {
   }
 
   async #load(name: string, id: string, unsent: FileData | undefined): Promise<string> {
-    const isForgotten = this.#forgotten.watch((prefix) => name.startsWith(prefix));
+    const isForgotten = watchForgotten(this.#forgotten, (prefix) => name.startsWith(prefix));
     const assertWanted = (): void => {
       if (this.#isClosed) throw clientClosed();
       if (isForgotten())

@@ -12,6 +12,7 @@
 import { isFull } from "../storage/backend.ts";
 import type { Mode, ObjectStore, Task } from "../storage/backend.ts";
 import type { Connection } from "../storage/connection.ts";
+import { markForgotten, watchForgotten } from "../storage/forgotten.ts";
 import type { Forgotten } from "../storage/forgotten.ts";
 import { privateDatabase } from "../storage/user-storage.ts";
 import type { UserStorage } from "../storage/user-storage.ts";
@@ -185,7 +186,7 @@ export class FileStore {
 
   /** Keeps a copy of a file that a peer has, as the most recently shown one. */
   keep(key: string, name: string, { blob, etag, writers, origin, receipt }: Content): Promise<void> {
-    const isForgotten = this.#forgotten.watch((prefix) => name.startsWith(prefix));
+    const isForgotten = watchForgotten(this.#forgotten, (prefix) => name.startsWith(prefix));
     /** Returns false, and changes nothing, if it needs the content and cannot put it. */
     const keep = async (stores: Stores, putContent?: () => void): Promise<boolean> => {
       const { blobs, unsent, kept } = stores;
@@ -238,7 +239,7 @@ export class FileStore {
 
   /** The marks are in `blobs`, because earlier releases read all rows of the other stores. */
   async forgetPrefix(prefix: string): Promise<void> {
-    const marked = this.#transact("strict", ({ blobs }) => this.#forgotten.mark(blobs, prefix));
+    const marked = this.#transact("strict", ({ blobs }) => markForgotten(this.#forgotten, blobs, prefix));
     // A full store refuses the mark, but not the removal.
     await marked.finally(() => this.removeKept(({ name }) => name.startsWith(prefix)));
   }

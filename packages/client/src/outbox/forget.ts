@@ -5,6 +5,7 @@ import { forgetCheckpoints } from "../collection/store/end-checkpoints.ts";
 import type { ClientInternals } from "../document/internals.ts";
 import { removeSavedCopies } from "../document/offline-copy.ts";
 import { filesOf } from "../files/client-files.ts";
+import { announceForgotten, markForgottenDocuments } from "../storage/forgotten.ts";
 import type { UserStorage } from "../storage/user-storage.ts";
 import { FORGET_NOTICE_MS } from "./limits.ts";
 
@@ -13,7 +14,7 @@ export async function removeFromDevice(client: ClientInternals, prefix: string):
   const { storage, forgotten } = client;
   const { offline } = engineOf(client);
   const tellTabs = (): Promise<void> => {
-    forgotten.announce(prefix);
+    announceForgotten(forgotten, prefix);
     return new Promise((resolve) => setTimeout(resolve, storage ? FORGET_NOTICE_MS : 0));
   };
   // A document stores its last acknowledgements when it ends. Without them, its copy would look unsent.
@@ -24,7 +25,7 @@ export async function removeFromDevice(client: ClientInternals, prefix: string):
       () => offline?.edits.removeObsolete(prefix),
       () => storage && forgetCheckpoints(storage, prefix),
       () => removeFiles(client, prefix),
-      () => forgotten.markDocuments(prefix),
+      () => storage && markForgottenDocuments(forgotten, storage, prefix),
       () => storage && removeDocuments(client, storage, prefix),
     ]);
   } catch (cause) {

@@ -10,7 +10,7 @@
  */
 import { serially } from "../../base/serially.ts";
 import type { Key } from "../../storage/backend.ts";
-import { overlap } from "../../storage/forgotten.ts";
+import { markForgotten, overlap, watchForgotten } from "../../storage/forgotten.ts";
 import { RECORDS_MAX, SELECTION_USE_MS } from "../../wire/collection-limits.ts";
 import type { Environment } from "../environment.ts";
 import type { RecordDatabase } from "../store/database.ts";
@@ -156,7 +156,7 @@ export class RowStore {
   forgetPrefix(prefix: string): Promise<void> {
     return this.#database.connection.transact(["rows", "complete"], "strict", async (stores) => {
       await forgetRows(stores, prefix);
-      await this.#environment.forgotten.mark(stores.rows, prefix);
+      await markForgotten(this.#environment.forgotten, stores.rows, prefix);
     });
   }
 
@@ -181,7 +181,7 @@ export class RowStore {
 
   /** Invariant 4. */
   #watch(prefix: string): () => boolean {
-    return this.#environment.forgotten.watch((other) => overlap(prefix, other));
+    return watchForgotten(this.#environment.forgotten, (other) => overlap(prefix, other));
   }
 
   /** Those of the scopes, which share a prefix, of which the store has all rows. */
