@@ -82,7 +82,7 @@ const FOLDERS: Readonly<Record<string, readonly string[]>> = {
   [DOCUMENT_SOURCES]: "names encoding structs updates lattice fences values edits".split(" "),
   [CORE_SOURCES]: CORE_FOLDERS,
   [CLIENT_SOURCES]: [
-    ..."wire base storage sqlite net document ended collection".split(" "),
+    ..."wire base storage net document sqlite ended collection".split(" "),
     ..."model store rows edits sender feeds engine views".split(" ").map((part) => `collection/${part}`),
     ..."files outbox".split(" "),
   ],

@@ -27,6 +27,7 @@ const FILES = [
   "packages/content/test/random-writes.test.ts",
   "packages/core/test/features/content/text-formats.test.ts",
   "packages/core/test/documents/copy.test.ts",
+  "packages/client/test/document/guard.test.ts",
 ];
 
 const urlOf = (name: string): string => pathToFileURL(require.resolve(name).replace(/cjs$/, "mjs")).href;

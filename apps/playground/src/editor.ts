@@ -52,7 +52,12 @@ export class Editor {
     this.#awareness.setLocalStateField("user", options.person);
     this.#awareness.on("change", () => this.#tellPeople());
     this.#doc.on("update", (_update: Uint8Array, _origin: unknown, _doc: Y.Doc, transaction: Y.Transaction) => {
-      if (transaction.local) options.onTyped();
+      try {
+        if (transaction.local) options.onTyped();
+      } catch (error) {
+        // After an error in this listener, Yjs would report no more edits to the provider.
+        reportError(error);
+      }
     });
     bindTitle(options.title, this.#doc);
     options.title.readOnly = options.pass?.access === "read";

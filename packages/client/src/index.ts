@@ -10,10 +10,6 @@ import type {
   Rename,
 } from "./base/api.ts";
 import { Emitter, assertRuntime, clientClosed, clientError, stateError } from "./base/store.ts";
-import { OpenDocument } from "./document/document.ts";
-import type { ClientInternals } from "./document/internals.ts";
-import { LOGOUT_ENDED } from "./document/tabs.ts";
-import type { TabMessage, TabNews } from "./document/tabs.ts";
 import { LiveList } from "./list.ts";
 import { Peers } from "./net/peers.ts";
 import { Tokens } from "./net/token.ts";
@@ -23,6 +19,13 @@ import { browserStorage } from "./storage/indexed-db.ts";
 import type { TabChannel } from "./storage/tabs.ts";
 import { UserStorage } from "./storage/user-storage.ts";
 import { LOGOUT_WAIT_MS } from "./wire/limits.ts";
+// Bundlers keep this order, and gzip finds more repetition if the parts of a document are next to each other.
+import { OpenDocument } from "./document/document.ts";
+import type { ClientInternals } from "./document/internals.ts";
+import { LOGOUT_ENDED } from "./document/tabs.ts";
+import type { TabMessage, TabNews } from "./document/tabs.ts";
+import { keepUnmerged } from "./document/unmerged.ts";
+import type { Unmerged } from "./document/unmerged.ts";
 
 export type * from "./base/api.ts";
 
@@ -51,6 +54,7 @@ class PeerClient extends Emitter implements ClientInternals {
   readonly #named = new Map<string, OpenDocument[]>();
   readonly #lists = new Set<LiveList>();
   readonly #shared = new Map<string, unknown>();
+  readonly unmerged = new Map<string, Unmerged>();
   isClosed = false;
 
   constructor({ peers, token, offline, storage }: ClientOptions) {
@@ -163,6 +167,10 @@ class PeerClient extends Emitter implements ClientInternals {
     document.on("local", () => this.#lists.forEach((list) => list.add(document.name)));
     document.on("tabs", (news: TabNews) => post(document.name, news));
     document.on("displaced", (id: string) => this.sendCopy(document.name, id));
+    document.on("silent", () => {
+      if (!document.acknowledgements.isSaved && !this.isClosed) this.#create(document.name).succeed(document);
+      keepUnmerged(document, this);
+    });
     document.on("renamed", ({ from }: Rename) => {
       forget(from);
       remember();

@@ -61,6 +61,13 @@ export function storageFailed(cause: unknown): ClientError {
   return clientError("storage", `the offline store has failed: ${String(cause)}`, cause);
 }
 
+export function silenceError(name: string): ClientError {
+  return clientError(
+    "invalid",
+    `the Y.Doc of ${name} has stopped reporting edits: copy your changes, and open the document again`,
+  );
+}
+
 export function stateError(code: "closed" | "deleted" | "read-only"): ClientError {
   return clientError(code, `the document is ${code}`);
 }

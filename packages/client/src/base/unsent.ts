@@ -6,9 +6,12 @@ export interface OutboxItem {
   readonly kind: "document" | "record" | "deletion" | "file";
   /** The document's name. It is empty if the item stands for a whole store that cannot be read. */
   readonly name: string;
-  /** For a `record`: its JSON with the unsaved changes. It is a copy. Absent if the change cannot be read. */
+  /**
+   * For a `record`: its JSON with the unsaved changes. It is a copy. Absent if the change cannot be read. For a `document`
+   * whose Y.Doc has stopped reporting edits: its content as a Yjs update.
+   */
   readonly value?: unknown;
-  /** For a file: its id, its size, and how many of its bytes a peer has confirmed. */
+  /** For a file: its id, its size, and how many of its bytes a peer has confirmed. Such a `document` has an id too. */
   readonly id?: string;
   readonly bytes?: number;
   readonly sent?: number;

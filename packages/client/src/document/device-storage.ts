@@ -15,6 +15,7 @@ import type { Forgotten } from "../storage/forgotten.ts";
 import type { UserStorage } from "../storage/user-storage.ts";
 import { STORAGE_RETRY_TICKS } from "../wire/limits.ts";
 import type { Acknowledgements } from "./acknowledgements.ts";
+import { isInTransaction } from "./guard.ts";
 import type { HiddenContent } from "./hidden.ts";
 import { OfflineCopy, newCopyId, releaseCopy } from "./offline-copy.ts";
 import type { OwnClients } from "./own-clients.ts";
@@ -38,6 +39,7 @@ interface Owner {
   readonly hasEnded: boolean;
   start(): void;
   end(): void;
+  storageFailed(cause: unknown): void;
   publish(changes: Partial<DocumentState>): void;
   emit(event: string, detail: unknown): void;
 }
@@ -55,6 +57,8 @@ export class DeviceStorage {
   #copy: OfflineCopy | undefined;
   #hasCopyId: boolean;
   #mustRemember = false;
+  /** Whether the application learns in time that edits are not stored: from the state before the close, or from `idle()`. */
+  #isLossReported = false;
 
   constructor(document: Owner, storage: UserStorage, forgotten: Forgotten, displacedId: string | undefined) {
     this.#document = document;
@@ -94,8 +98,13 @@ export class DeviceStorage {
   }
 
   close(): void {
+    this.#isLossReported = this.#document.state.storage === "failed";
     this.#remember();
     this.#copy?.close();
+    if (this.#copy && !isInTransaction(this.#document.doc)) return;
+    // Storage has failed, or the last edit has had no event yet. A closed copy still stores a Y.Doc that has edits.
+    this.#openCopy();
+    this.#copy!.close();
   }
 
   /** Frees the document's names from the closed copy, and removes that unless it has edits. */
@@ -129,7 +138,7 @@ export class DeviceStorage {
       ownClients: document.ownClients,
       exchange: document.exchange,
       isDisplaced: document.isDisplaced,
-      mustKeep: () => this.#hasCopyId && document.hasEdits,
+      mustKeep: () => document.hasEdits,
       identify: (current) => this.#identify(current),
       ready: (others) => {
         this.#copy!.save();
@@ -144,6 +153,13 @@ export class DeviceStorage {
       failed: (cause) => {
         this.#copy = undefined;
         settle("failed", document.state.storageError ?? storageFailed(cause));
+      },
+      failedAfterClose: (cause, hasContent) => {
+        // Otherwise another copy has taken over.
+        if (!document.hasEnded) return;
+        if (hasContent && !this.#isLossReported) this.#storage.noteLoss(cause, () => document.hasEdits, document);
+        this.#isLossReported ||= hasContent;
+        document.storageFailed(cause);
       },
     });
   }

@@ -4,6 +4,7 @@
  * - `provider-driver.ts` keeps the provider connected to a peer.
  * - `peer-exchange.ts` knows which edits that peer has.
  * - `hidden.ts` keeps the content that merges hide before those edits are saved.
+ * - `guard.ts` keeps the Y.Doc reporting its edits.
  * - `device-storage.ts` and `tabs.ts` pass the content to the offline copy and the user's other tabs.
  *
  * No part imports this file. Each declares what it needs of the document as its `Owner`.
@@ -11,21 +12,22 @@
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
 import type { ClientDocument, ClientError, DocumentState, SavedOptions } from "../base/api.ts";
-import { Store, clientError, stateError } from "../base/store.ts";
+import { Store, clientError, silenceError, stateError, storageFailed } from "../base/store.ts";
 import type { Peers } from "../net/peers.ts";
 import type { Token, Tokens } from "../net/token.ts";
 import type { Forgotten } from "../storage/forgotten.ts";
 import type { UserStorage } from "../storage/user-storage.ts";
 import { STORAGE_TICKS, TICK_MS } from "../wire/limits.ts";
+import { ProviderDriver } from "./provider-driver.ts";
+import type { ConnectionState } from "./provider-driver.ts";
 import { Acknowledgements } from "./acknowledgements.ts";
 import { DeviceStorage } from "./device-storage.ts";
+import { isInTransaction, listen, setGuarded } from "./guard.ts";
 import { HiddenContent } from "./hidden.ts";
 import { catchUpLexical } from "./lexical.ts";
 import { OwnClients } from "./own-clients.ts";
 import { PeerExchange } from "./peer-exchange.ts";
 import { followPage } from "./presence.ts";
-import { ProviderDriver } from "./provider-driver.ts";
-import type { ConnectionState } from "./provider-driver.ts";
 import type { Range } from "./ranges.ts";
 import { waitUntilSaved } from "./saved.ts";
 import { Subdocuments, keepOwnClientId, tellParent } from "./subdocuments.ts";
@@ -55,6 +57,8 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
   declare readonly isDisplaced: boolean;
   /** `open` must not return this document for its name: it is displaced, or its Y.Doc has been destroyed. */
   declare isHidden: boolean;
+  /** Older releases of Yjs do not say so on the Y.Doc. */
+  declare isDestroyed: boolean | undefined;
   hasStarted = false;
   hasEnded = false;
   /** The number of `open` calls that have not been closed. */
@@ -78,13 +82,15 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
   readonly #givenName: string | undefined;
   readonly #ticker = setInterval(() => this.#tick(), TICK_MS);
   #ticks = 0;
+  #isCheckDue = false;
   /** After `provider.disconnect()`, the number of transactions that must be saved before it takes effect. */
   #pauseAfter: number | undefined;
 
   /** Returns the document that syncs the application's Y.Doc, if any. Throws if it cannot be opened with this name. */
   static find(doc: Y.Doc, name: string, { peers }: Owner): OpenDocument | undefined {
-    if (!(doc instanceof Y.Doc) || doc.isDestroyed) throw clientError("config", `doc of ${name} is not a usable Y.Doc`);
     const document = opened.get(doc);
+    if (!(doc instanceof Y.Doc) || doc.isDestroyed || document?.isDestroyed)
+      throw clientError("config", `doc of ${name} is not a usable Y.Doc`);
     if (!document || document.hasEnded) return undefined;
     if (document.#isNamed(name, peers)) return document;
     throw clientError("config", `doc of ${name} is already open as ${document.name}`);
@@ -143,8 +149,12 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
     // The peer may have given up the connection while the page was cached.
     followPage(this, () => this.driver.handle({ type: "restart" }));
     // This event precedes all observers, so they never see an edit together with `saved`.
-    doc.on("beforeObserverCalls", this.exchange.changed);
-    doc.on("subdocs", this.#subdocumentsChanged);
+    listen(doc, "beforeObserverCalls", this.exchange.changed);
+    listen(doc, "beforeAllTransactions", this.#checkSilenceSoon);
+    listen(doc, "subdocs", this.#subdocumentsChanged);
+    listen(doc, "destroy", this.#destroyed);
+    this.#updateGuards([doc, ...doc.subdocs]);
+    this.#checkSilenceSoon();
     this.subdocuments.watch(doc.subdocs);
     if (this.#storage) this.#storage.open();
     else this.start();
@@ -157,7 +167,12 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
   }
 
   get isStored(): boolean {
-    return this.exchange.isStored;
+    return !this.isSilent && this.exchange.isStored;
+  }
+
+  /** Whether the document has ended because its Y.Doc has stopped reporting edits. */
+  get isSilent(): boolean {
+    return this.hidden.isSilent;
   }
 
   /** Whether a validation rule has refused the document as it is now. A later edit may be the correction. */
@@ -170,6 +185,7 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
   }
 
   saved(options: SavedOptions = {}): Promise<void> {
+    this.#checkSilenceSoon();
     return waitUntilSaved(this, options);
   }
 
@@ -202,6 +218,14 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
     this.#storage?.acknowledged();
     this.publish({ loaded: true });
     if (saved) this.driver.handle({ type: "restart" });
+  }
+
+  /** Goes on in place of a silent document, with the content that its Y.Doc has reported. */
+  succeed(silent: OpenDocument): void {
+    if (this.#storage) this.#storage.earlierId = silent.id;
+    this.acknowledgements.restore(silent.acknowledgements.ranges);
+    this.ownClients.add(silent.ownClients.unsaved());
+    this.merge(silent.hidden.encode(), this.provider);
   }
 
   /** Applies an update that was not written in this Y.Doc. */
@@ -260,6 +284,7 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
   /** Stops permanently. The Y.Doc stays readable. */
   end(reason: ClientError = stateError("closed")): void {
     if (this.hasEnded) return;
+    this.#checkSilenceSoon();
     this.hasEnded = true;
     const isDeleted = reason.code === "deleted";
     clearInterval(this.#ticker);
@@ -269,10 +294,12 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
     this.provider.destroy();
     this.hidden.setOpen(false);
     this.doc.off("destroy", this.#destroyed);
+    this.doc.off("beforeAllTransactions", this.#checkSilenceSoon);
+    this.#updateGuards([this.doc, ...this.doc.subdocs]);
     for (const part of this.subdocuments.open) part.release();
     if (isDeleted || (this.isDisplaced && this.state.saved)) this.released = this.#storage?.release();
     this.emit("closed", isDeleted);
-    this.publish({ connection: reason.code as "deleted" | "closed", ...DISCONNECTED, error: reason });
+    this.publish({ connection: isDeleted ? "deleted" : "closed", ...DISCONNECTED, error: reason });
     const unsaved = !this.acknowledgements.isSaved;
     if (isDeleted) this.emit("deleted", { doc: this.doc, unsaved, kept: unsaved && this.isStored });
   }
@@ -311,8 +338,13 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
     this.publish();
   }
 
+  storageFailed(cause: unknown): void {
+    this.publish({ storage: "failed", storageError: this.state.storageError ?? storageFailed(cause) });
+  }
+
   publish(changes: Partial<DocumentState> = {}): void {
-    this.set({ ...changes, saved: this.acknowledgements.isSaved && this.hasStarted && this.subdocuments.isSaved });
+    const saved = this.acknowledgements.isSaved && this.hasStarted && !this.isSilent && this.subdocuments.isSaved;
+    this.set({ ...changes, saved });
     this.emit("update");
     tellParent(this.doc);
   }
@@ -333,17 +365,43 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
     const { sv, ds } = Y.snapshot(doc);
     this.acknowledgements.track({ doc, beforeState: new Map(), afterState: sv, deleteSet: ds } as Y.Transaction, false);
     keepOwnClientId(doc);
-    doc.on("destroy", this.#destroyed);
   }
 
-  /** A destroyed Y.Doc can still be encoded, so its last edits are sent as those of any closed document. */
+  /** A destroyed Y.Doc still takes edits and reports them to the client, so the document goes on until it is closed. */
   readonly #destroyed = (): void => {
-    this.isHidden = true;
+    this.isHidden = this.isDestroyed = true;
     this.release();
   };
 
-  readonly #subdocumentsChanged = (changes: Record<"added" | "loaded" | "removed", Set<Y.Doc>>): void =>
-    this.subdocuments.watch([...changes.added, ...changes.loaded, ...changes.removed]);
+  readonly #subdocumentsChanged = (changes: Record<"added" | "loaded" | "removed", Set<Y.Doc>>): void => {
+    const parts = [...changes.added, ...changes.loaded, ...changes.removed];
+    this.#updateGuards(parts);
+    this.subdocuments.watch(parts);
+  };
+
+  /** Until its end, the document guards its Y.Doc and that one's subdocuments. */
+  #updateGuards(docs: readonly Y.Doc[]): void {
+    for (const doc of docs) setGuarded(doc, this, !this.hasEnded && (doc === this.doc || this.doc.subdocs.has(doc)));
+  }
+
+  /** The check waits until no transaction can be running, but comes before any message or write that could leak an edit. */
+  readonly #checkSilenceSoon = (): void => {
+    if (this.#isCheckDue || this.hasEnded) return;
+    this.#isCheckDue = true;
+    queueMicrotask(() => {
+      if (isInTransaction(this.doc)) this.#endSilent();
+      this.#isCheckDue = false;
+    });
+  };
+
+  #endSilent(): void {
+    this.hidden.isSilent = true;
+    this.emit("silent");
+    const error = silenceError(this.name);
+    this.end(error);
+    // The document may have been closed since the check was asked for.
+    this.publish({ error });
+  }
 
   /** Goes on under a new name. A rename keeps the ids of the content, so the same Y.Doc syncs there. */
   #rename(to: string): void {
@@ -383,6 +441,7 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
   }
 
   #tick(): void {
+    this.#checkSilenceSoon();
     const isWaiting = this.#isWaiting && !this.isRefused;
     if (!this.users && !this.#sendLastEdits() && this.hasStarted && !(this.isHeld && this.hasEdits)) return this.end();
     if (++this.#ticks === STORAGE_TICKS && !this.isDisplaced) this.start();

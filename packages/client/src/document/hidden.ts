@@ -15,6 +15,7 @@
  */
 import * as Y from "yjs";
 import { HIDDEN_BYTES_MAX } from "../wire/limits.ts";
+import { unreportedTransactions } from "./guard.ts";
 import { structsIn } from "./invisible-deletions.ts";
 import { addRanges, missingFrom, rangeOf, rangesIn, rangesOf, setOf } from "./ranges.ts";
 import type { Range, RangeSet } from "./ranges.ts";
@@ -24,6 +25,8 @@ type Struct = ReturnType<typeof Y.decodeUpdate>["structs"][number];
 
 /** It belongs to a Y.Doc, which the application may open several times. */
 export class HiddenContent {
+  /** Set once the Y.Doc is known to be silent. `encode` then leaves out all that it has not reported. */
+  isSilent = false;
   readonly #doc: Y.Doc;
   #hidden: RangeSet = new Map();
   /** What garbage collection has skipped. */
@@ -105,7 +108,8 @@ export class HiddenContent {
 
   /** Like `Y.encodeStateAsUpdate`. */
   encode(stateVector?: Uint8Array): Uint8Array {
-    return this.asWritten(Y.encodeStateAsUpdate(this.#doc, stateVector));
+    const update = this.asWritten(Y.encodeStateAsUpdate(this.#doc, stateVector));
+    return this.isSilent ? withoutLast(update, unreportedTransactions(this.#doc)) : update;
   }
 
   /** Returns an update of the Y.Doc with the hidden content, and without its deletion. */
@@ -151,6 +155,16 @@ export class HiddenContent {
     if (isSpared) addRanges(this.#spared, [rangeOf(item)]);
     return !isSpared && this.#ownFilter!(item);
   };
+}
+
+/** Takes a Y.Doc's last transactions out of its update. Yjs must not have collected what they have deleted. */
+function withoutLast(update: Uint8Array, transactions: readonly Y.Transaction[]): Uint8Array {
+  const clocks = transactions[0]?.beforeState;
+  if (!clocks) return update;
+  const { structs, ds } = Y.decodeUpdate(update);
+  const deleted = setOf(transactions.flatMap(({ deleteSet }) => rangesOf(deleteSet)));
+  const earlier = structs.filter(({ id }) => id.clock < (clocks.get(id.client) ?? 0));
+  return encodeUpdate(earlier, deleteSetOf(missingFrom(deleted, rangesOf(ds))));
 }
 
 /** Whether Yjs deletes the item by itself: its container is deleted, or its key has a later value. */

@@ -6,6 +6,7 @@ import type { Tokens } from "../net/token.ts";
 import type { Forgotten } from "../storage/forgotten.ts";
 import type { UserStorage } from "../storage/user-storage.ts";
 import type { OpenDocument } from "./document.ts";
+import type { Unmerged } from "./unmerged.ts";
 
 /**
  * It emits `closed` after it has ended its documents, `elsewhere` with another tab's message about a document that is not
@@ -22,6 +23,8 @@ export interface ClientInternals extends Omit<Required<Client>, "on">, Emitter {
   readonly storage: UserStorage | undefined;
   readonly forgotten: Forgotten;
   readonly isClosed: boolean;
+  /** By id, the content of this client's silent Y.Docs. The event `unmerged` follows each change. */
+  readonly unmerged: Map<string, Unmerged>;
   /** Calls `opened` with each document, now and until the returned function is called. Errors: closed. */
   watch(opened: (document: OpenDocument) => void): () => void;
   /** The document that `open` would share. */

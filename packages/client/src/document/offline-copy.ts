@@ -16,14 +16,17 @@
  * 5. No row names hidden content as deleted, so loading the rows finds that content again (`hidden.ts`).
  */
 import * as Y from "yjs";
-import type { ObjectStore, Task } from "../storage/backend.ts";
+import type { ClientError } from "../base/api.ts";
+import type { ClosedDocument, ObjectStore, Task } from "../storage/backend.ts";
 import type { Connection } from "../storage/connection.ts";
 import type { UserStorage } from "../storage/user-storage.ts";
 import { COMPACT_ROWS } from "../wire/limits.ts";
 import { concat } from "../wire/multiplexer.ts";
 import { Acknowledgements } from "./acknowledgements.ts";
+import { isInTransaction, listen } from "./guard.ts";
 import type { HiddenContent } from "./hidden.ts";
 import type { OwnClients } from "./own-clients.ts";
+import { missingFrom, rangesIn } from "./ranges.ts";
 import type { RangeSet } from "./ranges.ts";
 
 interface CopyContent {
@@ -38,7 +41,7 @@ interface CopyOwner extends CopyContent {
   readonly exchange: { storedOriginals: Uint8Array[] | undefined };
   /** The copy never becomes the current one. */
   readonly isDisplaced: boolean;
-  /** Whether the Y.Doc must be stored even if the copy is closed before it has loaded, as just after a rename. */
+  /** Whether the Y.Doc must be stored even if the copy is closed before it has loaded. */
   mustKeep(): boolean;
   /** Returns the id of the copy to load. It receives that of the current copy, if there is one. */
   identify(current: string | undefined): string;
@@ -46,6 +49,8 @@ interface CopyOwner extends CopyContent {
   ready(others: readonly string[]): void;
   /** The copy does nothing more. */
   failed(cause: unknown): void;
+  /** A write has failed that began before the copy was closed. `hasContent`: it was to add to the stored content. */
+  failedAfterClose(cause: unknown, hasContent: boolean): void;
 }
 
 interface Stores {
@@ -81,6 +86,7 @@ export function newCopyId(): string {
 export class OfflineCopy {
   readonly #name: string;
   readonly #owner: CopyOwner;
+  readonly #storage: UserStorage;
   readonly #connection: Connection<keyof Stores>;
   /** Empty until the rows have been read. */
   #id = "";
@@ -94,8 +100,9 @@ export class OfflineCopy {
   constructor(storage: UserStorage, name: string, owner: CopyOwner) {
     this.#name = storage.namespace + name;
     this.#owner = owner;
+    this.#storage = storage;
     this.#connection = storage.connect(this.#name, SCHEMA, this.#fail, () => !this.#isAbandoned());
-    this.#load().catch(this.#fail);
+    this.#load().catch((cause: unknown) => this.#fail(cause, true));
   }
 
   /** Stores what peers have acknowledged, so that a page that loads offline knows whether it has unsaved edits. */
@@ -131,10 +138,13 @@ export class OfflineCopy {
     this.#connection.close();
   }
 
-  readonly #fail = (cause: unknown = "the connection was lost"): void => {
-    if (this.#isClosed) return;
-    this.close();
-    this.#owner.failed(cause);
+  readonly #fail = (cause: unknown = "the connection was lost", hasContent = false): void => {
+    if (!this.#isClosed) {
+      this.close();
+      this.#owner.failed(cause);
+    } else if ((cause as ClientError)?.code !== "closed" && !this.#storage.isLoggedOut) {
+      this.#owner.failedAfterClose(cause, hasContent);
+    }
   };
 
   #isAbandoned(): boolean {
@@ -142,11 +152,11 @@ export class OfflineCopy {
   }
 
   /** Runs a transaction. Any error ends the copy. */
-  #write(task: Task<keyof Stores, unknown>): void {
+  #write(task: Task<keyof Stores, unknown>, hasContent?: boolean): void {
     // Content that a peer has need not wait for the disk.
     this.#connection
       .transact(STORES, this.#owner.acknowledgements.isSaved ? "relaxed" : "default", task)
-      .catch(this.#fail);
+      .catch((cause: unknown) => this.#fail(cause, hasContent));
   }
 
   /** Invariant 3. A tab that has no acknowledgements must not overwrite those of another tab. */
@@ -174,6 +184,8 @@ export class OfflineCopy {
     this.#rowCount = 1;
     await restore(stores, this.#id, acknowledgements);
     const own = (await readRows(stores)).rows.filter((row) => row.id === this.#id);
+    // A silent Y.Doc would not give the rows of other tabs back.
+    if (isInTransaction(this.#owner.doc)) return;
     applyRows(this.#owner, own, this.#name);
     this.#remember(stores);
     for (const { key } of own) stores.updates.delete(key);
@@ -195,7 +207,7 @@ export class OfflineCopy {
       if ((await current) === id) return;
       // Another tab has displaced this copy, and may have removed the rows on which this edit depends.
       this.#write((stores) => this.#compact(stores).then(() => stores.custom.put(id, CURRENT)));
-    });
+    }, true);
   };
 
   async #load(): Promise<void> {
@@ -215,8 +227,10 @@ export class OfflineCopy {
       // An observer may throw below, which aborts this request too.
       restored.catch(() => {});
       this.#remember(stores);
-      if (!this.#isClosed) doc.on("update", this.#append);
-      applyRows(owner, own, this.#name);
+      if (!this.#isClosed) {
+        listen(doc, "update", this.#append);
+        applyRows(owner, own, this.#name);
+      }
       await restored;
       owner.ownClients.add(await stores.custom.get(id + CLIENTS));
       this.#storeClients(stores);
@@ -301,6 +315,21 @@ export function inspectCopies(storage: UserStorage, name: string, savedStamp: st
   };
   // If the copy has been removed since it was listed, opening it has created an empty database.
   return storage.visit(storage.namespace + name, SCHEMA, inspect, () => isEmpty);
+}
+
+/** Whether each edit of a document is in a copy under its name, or known to be on a peer. Rejects if storage fails. */
+export async function hasStored(storage: UserStorage, document: ClosedDocument): Promise<boolean> {
+  const safe = new Acknowledgements();
+  safe.restore(document.acknowledgements.ranges);
+  const read = async (stores: Stores): Promise<boolean> => {
+    const { rows, current } = await readRows(stores);
+    for (const { update } of rows) safe.addUpdate(update);
+    return !current && !rows.length;
+  };
+  await storage.visit(storage.namespace + document.name, SCHEMA, read, (isEmpty) => isEmpty);
+  const content = new Acknowledgements();
+  content.addUpdate(document.hidden.encode());
+  return !missingFrom(safe.ranges, rangesIn(content.ranges)).length;
 }
 
 /** Removes the copies under a name that have no unsent edits. Rejects if storage fails. */

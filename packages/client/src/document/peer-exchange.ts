@@ -25,6 +25,7 @@ import {
 } from "../wire/codes.ts";
 import { FORWARD_TICKS, ORIGINALS_BYTES_MAX, REFUSED_RETRY_TICKS } from "../wire/limits.ts";
 import type { Acknowledgements } from "./acknowledgements.ts";
+import { listen } from "./guard.ts";
 import type { HiddenContent } from "./hidden.ts";
 import type { OwnClients } from "./own-clients.ts";
 import type { ProviderDriver } from "./provider-driver.ts";
@@ -173,7 +174,7 @@ export class PeerExchange {
       if (origin !== provider) send(hidden.asWritten(update), origin);
     };
     doc.off("update", send);
-    doc.on("update", provider._updateHandler);
+    listen(doc, "update", provider._updateHandler);
   }
 
   #receiveRights(decoder: decoding.Decoder): void {

@@ -17,6 +17,7 @@ interface Owner extends Store<DocumentState> {
   readonly exchange: { readonly refused: number };
   readonly hasStarted: boolean;
   readonly hasEnded: boolean;
+  readonly isSilent: boolean;
 }
 
 export async function waitUntilSaved(document: Owner, { copies = 0, timeoutMs }: SavedOptions): Promise<void> {
@@ -79,7 +80,7 @@ function until(document: Owner, condition: () => boolean, signal: AbortSignal | 
       const { connection, readOnly, error } = document.state;
       // An earlier refusal does not count, because the edits since then may be the correction.
       const isRefused = connection === "refused" || (queued && document.exchange.refused >= queued);
-      if (connection !== "deleted" && condition()) resolve();
+      if (connection !== "deleted" && !document.isSilent && condition()) resolve();
       else if (document.hasEnded || isRefused) reject(error!);
       else if (readOnly && connection === "connected") reject(stateError("read-only"));
       else if (signal?.aborted) reject(clientError("timeout", "the document is not saved", error));

@@ -13,6 +13,7 @@
 import * as Y from "yjs";
 import type { DocumentState } from "../base/api.ts";
 import { clientError } from "../base/store.ts";
+import { listen } from "./guard.ts";
 
 /** What a parent needs of the open document that syncs a subdocument, or that did so last. */
 export interface Opened {
@@ -73,7 +74,7 @@ export class Subdocuments<Document extends Opened> {
   watch(parts: Iterable<Y.Doc>): void {
     for (const part of parts) {
       parents.set(part, this);
-      part.on("beforeObserverCalls", noteEdit);
+      listen(part, "beforeObserverCalls", noteEdit);
       this.check(part);
     }
   }

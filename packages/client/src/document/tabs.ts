@@ -3,6 +3,7 @@ import { applyAwarenessUpdate, encodeAwarenessUpdate } from "y-protocols/awarene
 import type { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
 import type { Acknowledgements } from "./acknowledgements.ts";
+import { listen } from "./guard.ts";
 import type { HiddenContent } from "./hidden.ts";
 import type { Clocks, OwnClients } from "./own-clients.ts";
 import type { HandOver } from "./peer-exchange.ts";
@@ -42,6 +43,7 @@ interface Owner {
   readonly ownClients: OwnClients;
   merge(update: Uint8Array, origin: unknown): void;
   withdraw(ids: readonly Range[]): void;
+  on(event: "closed", listener: () => void): unknown;
 }
 
 /** Starts to post the document's changes. Returns the function that handles messages from other tabs. */
@@ -51,9 +53,9 @@ export function joinTabs(document: Owner, post: (message: TabSync) => void): (me
   const postAwareness = (): void => post({ awareness: encodeAwarenessUpdate(awareness, [doc.clientID]) });
   const postUpdate = (update: Uint8Array, origin: unknown): unknown =>
     origin === provider || post({ update: hidden.asWritten(update), ownClients: ownClients.unsaved() });
-  doc.on("update", postUpdate);
+  listen(doc, "update", postUpdate);
   // The application's Y.Doc can outlive many providers.
-  awareness.on("destroy", () => doc.off("update", postUpdate));
+  document.on("closed", () => doc.off("update", postUpdate));
   awareness.on("update", (_: unknown, origin: unknown) => origin === "local" && postAwareness());
   post({ stateVector: Y.encodeStateVector(doc) });
   return (message) => {

@@ -407,6 +407,8 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
   #save(entry: Entry, blob: FileData, staysInMemory: boolean): void {
     const settle = (storageError?: ClientError): void => {
       const isStored = !storageError;
+      if (storageError && this.#client.isClosed && this.state.storage !== "failed")
+        this.#client.storage!.noteLoss(storageError.cause, () => this.entries.has(entry.file.id) && !entry.leaving);
       if (isStored && !staysInMemory) entry.blob = undefined;
       if (isStored) this.#tabs!.post([entry.file.id, "stored"]);
       Object.assign(entry, { isStored, storageError, storing: undefined });

@@ -9,8 +9,10 @@ import type { OpenDocument } from "../document/document.ts";
 import type { ClientInternals } from "../document/internals.ts";
 import { inspectCopies, seemsSaved, unsettledCopies } from "../document/offline-copy.ts";
 import type { TabMessage, TabNews } from "../document/tabs.ts";
+import { copiesAmong } from "../storage/user-storage.ts";
 import type { UserStorage } from "../storage/user-storage.ts";
 import { OTHER_TAB_MS } from "./limits.ts";
+import { UnmergedEdits } from "./unmerged.ts";
 
 /** A name whose copies have yet to be read. */
 interface Unread {
@@ -29,6 +31,7 @@ export class UnsentDocuments implements UnsentSource {
   /** Each document that is open, or has ended with edits, and the function that stops following it. */
   readonly #documents = new Map<OpenDocument, () => void>();
   readonly #unsent = new Map<OpenDocument, OutboxItem>();
+  readonly #unmerged: UnmergedEdits;
   readonly #unread = new Map<string, Unread>();
   /** For each name that has been read, its stamp if all its copies were saved. */
   readonly #stamps = new Map<string, string | undefined>();
@@ -42,7 +45,9 @@ export class UnsentDocuments implements UnsentSource {
     this.isComplete = this.isLoaded;
     this.#client = client;
     this.#changed = changed;
+    this.#unmerged = new UnmergedEdits(client);
     this.#listeners = [
+      client.on("unmerged", changed),
       client.watch((document) => this.#follow(document)),
       client.on("elsewhere", ([name, news, id]: [string, TabNews, string?]) => this.#receive(name, news, id)),
     ];
@@ -53,7 +58,7 @@ export class UnsentDocuments implements UnsentSource {
     const byName = new Map<string, OutboxItem>();
     for (const item of [...this.#unsent.values(), ...unread])
       if (!byName.get(item.name)?.error) byName.set(item.name, item);
-    return [...byName.values()];
+    return [...byName.values(), ...this.#unmerged.items()];
   }
 
   /** Reads the copies that do not seem saved, and leaves the others to `refresh`. It never rejects. */
@@ -67,7 +72,8 @@ export class UnsentDocuments implements UnsentSource {
     return this.#scan((name) => (isThorough || !isKnown(name) ? "read" : "skip"));
   }
 
-  async discard({ name, error }: OutboxItem): Promise<void> {
+  async discard({ name, id, error }: OutboxItem): Promise<void> {
+    if (id) return this.#unmerged.discard(id);
     const { storage } = this.#client;
     if (this.#unread.has(name)) await this.#read(name);
     // A deleted document can share its name with a new one, whose edits are not meant.
@@ -118,7 +124,9 @@ export class UnsentDocuments implements UnsentSource {
     const ended = [...this.#unsent.keys()].flatMap(({ name, hasEnded }) => (hasEnded ? name : []));
     const doubtful = new Set([...ended, ...this.#unread.keys()]);
     const stored = doubtful.size ? await storage.copies() : [];
-    return [...new Set([...(await unsettledCopies(storage)), ...stored.filter((name) => doubtful.has(name))])];
+    const unsettled = await storage.list(storage.namespace, "updates");
+    await this.#unmerged.refresh(unsettled);
+    return [...new Set([...copiesAmong(storage, unsettled), ...stored.filter((name) => doubtful.has(name))])];
   }
 
   #follow(document: OpenDocument): void {
@@ -136,12 +144,14 @@ export class UnsentDocuments implements UnsentSource {
   }
 
   #check(document: OpenDocument): void {
-    const { name, hasEnded, hasEdits, isDisplaced, state } = document;
+    const { name, hasEnded, hasEdits, isDisplaced, isSilent, state } = document;
     const isStray = !hasEnded && document.subdocuments.hasStrayEdits;
-    const isUnsent = hasEdits || isStray || (isDisplaced && !hasEnded && state.storage !== "ready");
+    // A silent document has left its earlier edits to a successor, and its later ones are listed as unmerged.
+    const isUnsent = (hasEdits && !isSilent) || isStray || (isDisplaced && !hasEnded && state.storage !== "ready");
     const earlier = this.#unsent.get(document);
     if (!isUnsent) {
       if (hasEnded) this.#documents.get(document)?.();
+      if (isClosedByDestroy(document) && !document.isDiscarded) this.#followAtNextEdit(document);
       this.#unsent.delete(document);
       // Releasing the copy may bring edits of another tab to light.
       if (state.connection === "deleted" && this.#client.offline) void this.#read(name);
@@ -152,6 +162,15 @@ export class UnsentDocuments implements UnsentSource {
     if (earlier?.name === name && earlier.error === error) return;
     this.#unsent.set(document, itemOf(name, error));
     this.#changed();
+  }
+
+  /** It does not hold the document, which is usually never edited again. */
+  #followAtNextEdit(document: OpenDocument): void {
+    const stop = document.on("update", () => {
+      if (!document.hasEdits || document.isSilent) return;
+      stop();
+      if (!this.#isClosed) this.#follow(document);
+    });
   }
 
   #refusalOf({ hasEnded, isRefused, state: { connection, readOnly, error } }: OpenDocument): ClientError | undefined {
@@ -198,7 +217,8 @@ export class UnsentDocuments implements UnsentSource {
     const { unsaved, stamp } = await inspectCopies(client.storage!, name, this.#stamps.get(name));
     this.#stamps.set(name, unsaved.length ? undefined : stamp);
     // Another tab has handed these over.
-    this.#forgetEnded((ended) => ended.name === name && ended.state.storage === "ready" && !unsaved.includes(ended.id));
+    const wasStored = (ended: OpenDocument): boolean => ended.state.storage === "ready" && !isClosedByDestroy(ended);
+    this.#forgetEnded((ended) => ended.name === name && wasStored(ended) && !unsaved.includes(ended.id));
     const unopened = unsaved.filter((id) => ![...this.#documents.keys()].some((document) => document.id === id));
     if (this.#isClosed || !unopened.length) return;
     const document = client.open(name) as OpenDocument;
@@ -233,6 +253,11 @@ export async function releaseWhenLoaded(document: OpenDocument): Promise<void> {
   document.close();
   // End it now instead of at its next tick, before it connects.
   if (document.users === 0 && document.state.saved) document.end();
+}
+
+/** Destroying the application's own Y.Doc closes it for all holders, and the others may go on editing it. */
+function isClosedByDestroy({ isDestroyed, state }: OpenDocument): boolean {
+  return !!isDestroyed && state.connection === "closed";
 }
 
 function itemOf(name: string, error: ClientError | undefined): OutboxItem {

@@ -2,7 +2,11 @@
 import type { OfflineStorage } from "../base/api.ts";
 
 export interface SqliteStorage extends OfflineStorage {
-  /** Resolves when the clients have nothing left to write. Await it between closing them and closing the database. */
+  /**
+   * Resolves when the clients have nothing left to write. Await it between closing them and closing the database, and
+   * close that in a `finally`. Errors: storage, once and after all writes, if unsent work could not be stored at a close
+   * and no state had shown the failure before.
+   */
   idle(): Promise<void>;
 }
 

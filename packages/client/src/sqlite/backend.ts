@@ -13,13 +13,14 @@
  */
 import { digest } from "lib0/hash/sha256";
 import { encodeUtf8 } from "lib0/string";
-import type { Backend, Database, Schema, Transaction } from "../storage/backend.ts";
+import type { Backend, Database, Loss, Schema, Transaction } from "../storage/backend.ts";
 import type { TabChannel } from "../storage/tabs.ts";
 import type { SqliteStorage } from "./api.ts";
 import { Channels } from "./channels.ts";
 import type { SqliteFile } from "./file.ts";
 import { boundsOf, decodeKeys, encodeKey, joinedKeys } from "./keys.ts";
 import { GROUP_TRANSACTIONS_MAX } from "./limits.ts";
+import { Losses } from "./losses.ts";
 import { DiskSpace, ZEROS } from "./space.ts";
 import { SqliteTransaction } from "./transaction.ts";
 import type { Place } from "./transaction.ts";
@@ -46,6 +47,7 @@ export class SqliteBackend implements Backend, SqliteStorage {
   readonly #file: SqliteFile;
   readonly #space: DiskSpace;
   readonly #channels = new Channels();
+  readonly #losses = new Losses();
   /** By name, the connections that are open or still have transactions. */
   readonly #opened = new Map<string, Set<Opened>>();
   /** The last call, if it is a deletion that has not started. A logout then detaches the whole table. */
@@ -59,8 +61,20 @@ export class SqliteBackend implements Backend, SqliteStorage {
     this.#space = new DiskSpace(file);
   }
 
-  idle(): Promise<void> {
-    return this.#file.idle();
+  async idle(): Promise<void> {
+    let error: Error | undefined;
+    await this.#file.idle();
+    while (!this.#losses.isEmpty) {
+      const found = await this.#losses.take();
+      error ??= found;
+      // The check uses the database too.
+      await this.#file.idle();
+    }
+    if (error) throw error;
+  }
+
+  noteLoss(loss: Loss): void {
+    this.#losses.add(loss);
   }
 
   openChannel<Message>(name: string, receive?: (message: Message) => void): TabChannel<Message> {

@@ -19,3 +19,5 @@ export const UNCHECKED_BYTES_MAX = 64 * 1024;
 /** Pages that one commit overwrites or releases after a deletion on a nearly full disk, and the pages of one row. */
 export const SCRUB_COMMIT_PAGES_MAX = 1_024;
 export const SCRUB_ROW_PAGES = 16;
+/** Failed writes of closed documents, lists and files that wait for `idle()` to report them. The oldest are dropped. */
+export const LOSSES_MAX = 1_000;

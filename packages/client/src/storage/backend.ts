@@ -4,6 +4,7 @@
  */
 import type { OfflineStorage } from "../base/api.ts";
 import type { TabChannel } from "./tabs.ts";
+import type { UserStorage } from "./user-storage.ts";
 
 /** Numbers sort before strings, and those before arrays. Strings sort by UTF-16 code units, and arrays by element. */
 export type Key = number | string | readonly Key[];
@@ -69,6 +70,23 @@ export interface Database {
   close(): void;
 }
 
+/** A write that has failed after a close, with work that no state had shown to be at risk. */
+export interface Loss {
+  readonly storage: UserStorage;
+  readonly cause: unknown;
+  /** False once the work has been stored, saved or discarded, as far as its writer knows. */
+  readonly isUnsent: () => boolean;
+  /** Set if the write was for an offline copy. */
+  readonly document: ClosedDocument | undefined;
+}
+
+/** What tells whether another write has stored a document's edits. */
+export interface ClosedDocument {
+  readonly name: string;
+  readonly acknowledgements: { readonly ranges: Map<number, number[]> };
+  readonly hidden: { encode(): Uint8Array };
+}
+
 export interface Backend extends OfflineStorage {
   /**
    * Even if it is true, storing a Blob can fail, as in a private window of WebKit. That transaction then blocks its stores
@@ -95,6 +113,8 @@ export interface Backend extends OfflineStorage {
   openChannel<Message>(name: string, receive?: (message: Message) => void): TabChannel<Message>;
   /** For a store that pages share which can miss a message; see `logout-mark.ts`. */
   logoutMark?(namespace: string, time?: number): number;
+  /** For a store that can tell the application after its clients have closed. */
+  noteLoss?(loss: Loss): void;
 }
 
 /** Only this error justifies removing anything to make space. */

@@ -9,7 +9,7 @@
  */
 import { clientClosed, clientError, storageFailed } from "../base/store.ts";
 import { LOGOUT_STALE_MS } from "../wire/limits.ts";
-import type { Backend, Database, Schema, Task } from "./backend.ts";
+import type { Backend, Database, Loss, Schema, Task } from "./backend.ts";
 import { Connection } from "./connection.ts";
 import { Scheduler } from "./scheduler.ts";
 
@@ -24,6 +24,11 @@ export function namespaceOf(user: string): string {
 /** The name of a database that holds no copy. A logout deletes it too. No document's name has this character. */
 export function privateDatabase(namespace: string, purpose: string): string {
   return `${namespace}\0${purpose}`;
+}
+
+/** The names of the documents whose offline copies are among a user's databases. */
+export function copiesAmong({ namespace }: UserStorage, databases: readonly string[]): string[] {
+  return databases.flatMap((name) => (name.includes("\0") ? [] : name.slice(namespace.length)));
 }
 
 /** The names that its methods take and return start with the namespace. */
@@ -93,12 +98,16 @@ export class UserStorage {
 
   /** The names of the documents with a prefix that have offline copies. Neither has the namespace. */
   async copies(prefix = "", unlessSettled?: string): Promise<string[]> {
-    const names = await this.list(this.namespace + prefix, unlessSettled);
-    return names.flatMap((name) => (name.includes("\0") ? [] : name.slice(this.namespace.length)));
+    return copiesAmong(this, await this.list(this.namespace + prefix, unlessSettled));
   }
 
   delete(name: string): Promise<void> {
     return this.#scheduler.inTurn(name, () => this.#delete(name));
+  }
+
+  /** See {@link Loss}. */
+  noteLoss(cause: unknown, isUnsent: Loss["isUnsent"], document?: Loss["document"]): void {
+    this.#backend.noteLoss?.({ storage: this, cause, isUnsent, document });
   }
 
   /** Another client of the user has logged out. */

@@ -136,7 +136,7 @@ describe("an edit of 0.12.0 in a copy that seems saved", () => {
     const { client } = device.openPage(CURRENT, { isOnline: false });
     const documents = new UnsentDocuments(client, () => {});
     const loaded = documents.load();
-    vi.spyOn(client.storage, "copies").mockRejectedValueOnce(new Error("the disk has failed"));
+    vi.spyOn(client.storage, "list").mockRejectedValueOnce(new Error("the disk has failed"));
     await Promise.all([loaded, documents.refresh(true)]);
     expect([documents.unreadable, documents.isComplete]).toEqual([undefined, false]);
     documents.close();

@@ -103,8 +103,9 @@ export class EditStore {
   }
 
   /** The changes so far are still written, because a database closes only after its transactions. */
-  close(): void {
+  close(): Promise<boolean> {
     this.#last = this.#write();
+    return this.#last;
   }
 
   #write(): Promise<boolean> {

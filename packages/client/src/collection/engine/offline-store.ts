@@ -22,6 +22,9 @@ export class OfflineStore implements Offline {
   state: Offline["state"] = "reading";
   /** Those of the whole collections that it has, sorted. */
   prefixes: readonly string[] = [];
+  /** After `close`, it resolves to whether storing the last edits has failed. */
+  lastWrite: Promise<boolean> | undefined;
+  readonly #storage: UserStorage;
   readonly #context: SenderContext;
   readonly #isUsed: () => boolean;
   /** The open scopes whose rows have been read, or are being read, since the connection was last lost. */
@@ -37,6 +40,7 @@ export class OfflineStore implements Offline {
   /** `isUsed`: whether a list or an outbox is open. `heard` gets another tab's message before the edits do. */
   constructor(context: SenderContext, storage: UserStorage, isUsed: () => boolean, heard: (message: Message) => void) {
     this.#context = context;
+    this.#storage = storage;
     this.#isUsed = isUsed;
     this.database = new RecordDatabase(storage, { lost: () => this.#lost(), changed: () => context.publish() });
     this.edits = new EditStore(this.database, context.queue);
@@ -91,12 +95,19 @@ export class OfflineStore implements Offline {
 
   close(): void {
     this.rows.close();
-    this.edits.close();
+    this.lastWrite = this.#writeLastEdits();
     this.state = "closed";
     this.database.connection.close();
     this.tabs.close();
     this.#stopRetrying();
     this.#clearDeadline();
+  }
+
+  async #writeLastEdits(): Promise<boolean> {
+    const isReported = !!this.database.failure;
+    const hasFailed = !(await this.edits.close()) && !this.#storage.isLoggedOut;
+    if (hasFailed && !isReported) this.#storage.noteLoss(this.database.failure, () => this.edits.hasUnwritten);
+    return hasFailed;
   }
 
   async #readEdits(): Promise<void> {

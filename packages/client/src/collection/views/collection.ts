@@ -158,6 +158,8 @@ export class LiveCollection implements Collection<unknown> {
   #end(saved: boolean): void {
     this.#enter({ kind: "closed" });
     this.#store.set({ saved, connection: "closed", error: closedError() });
+    const { offline } = this.#engine;
+    void offline?.lastWrite?.then((hasFailed) => hasFailed && this.#store.set({ storage: "failed" }));
   }
 
   #openView(): ListView {

@@ -1,0 +1,56 @@
+/** The edits of silent Y.Docs, which `document/unmerged.ts` has kept. Nothing sends them, so only a discard removes one. */
+import { equalFlat } from "lib0/array";
+import { silenceError, storageFailed } from "../base/store.ts";
+import type { OutboxItem } from "../base/unsent.ts";
+import type { ClientInternals } from "../document/internals.ts";
+import { UNMERGED_SCHEMA, unmergedDatabase } from "../document/unmerged.ts";
+import type { Unmerged } from "../document/unmerged.ts";
+import type { ObjectStore } from "../storage/backend.ts";
+
+export class UnmergedEdits {
+  readonly #client: ClientInternals;
+  /** By id. It includes those of other tabs and earlier visits. */
+  #stored = new Map<string, Unmerged>();
+  /** An item keeps its identity while its content does. */
+  readonly #items = new WeakMap<Unmerged, OutboxItem>();
+
+  constructor(client: ClientInternals) {
+    this.#client = client;
+  }
+
+  items(): OutboxItem[] {
+    return [...new Map([...this.#stored, ...this.#client.unmerged])].map(([id, unmerged]) => {
+      const { name, update } = unmerged;
+      if (!this.#items.has(unmerged))
+        this.#items.set(unmerged, { kind: "document", name, id, value: update, error: silenceError(name) });
+      return this.#items.get(unmerged)!;
+    });
+  }
+
+  /** `databases` are those that exist. Rejects if storage fails. */
+  async refresh(databases: readonly string[]): Promise<void> {
+    if (databases.includes(unmergedDatabase(this.#client.storage!))) await this.#read();
+    else this.#stored.clear();
+  }
+
+  /** Errors: storage. */
+  async discard(id: string): Promise<void> {
+    this.#client.unmerged.delete(id);
+    if (!this.#client.storage) return;
+    await this.#read(id).catch((cause: unknown) => Promise.reject(storageFailed(cause)));
+  }
+
+  async #read(discardedId?: string): Promise<void> {
+    const storage = this.#client.storage!;
+    const read = async ({ unmerged }: { unmerged: ObjectStore }): Promise<[string, Unmerged][]> => {
+      if (discardedId) unmerged.delete(discardedId);
+      const [ids, values] = await Promise.all([unmerged.getAllKeys<string>(), unmerged.getAll<Unmerged>()]);
+      return ids.map((id, index) => {
+        const known = this.#stored.get(id);
+        return [id, known && equalFlat(known.update, values[index]!.update) ? known : values[index]!];
+      });
+    };
+    const entries = await storage.visit(unmergedDatabase(storage), UNMERGED_SCHEMA, read, ({ length }) => !length);
+    this.#stored = new Map(entries);
+  }
+}
