@@ -262,6 +262,13 @@ export class Attachments {
     this.#congested.start(session, this.#now);
   }
 
+  /** Starts the deadline of a congested session again. */
+  reading(session: Session): void {
+    if (session.state.kind !== "congested") return;
+    session.state.readAt = this.#now;
+    this.#congested.start(session, this.#now);
+  }
+
   /** Resumes a congested session whose socket has drained. */
   catchUp(session: Session): void {
     const { state } = session;
@@ -285,12 +292,13 @@ export class Attachments {
     return session.congestedAt.length > congestionsMax;
   }
 
-  /** Closes a session that has been congested for too long. One that is loading a large document gets more time. */
+  /** Closes a session that has not been seen to read for too long. One that is loading a large document gets more time. */
   #closeIfStalled(session: Session): void {
     if (session.state.kind !== "congested") return;
     const { congestedMs, drainBytesPerSecond } = this.#config;
     const timeoutMs = congestedMs + Math.floor(session.answerBytes / drainBytesPerSecond) * 1_000;
-    if (this.#now - session.state.since < timeoutMs) this.#congested.start(session, this.#now);
+    const { since, readAt = since } = session.state;
+    if (this.#now - readAt < timeoutMs) this.#congested.start(session, this.#now);
     else this.#sessions.dismiss(session, CLOSE_OVERLOADED, "reads too slowly");
   }
 

@@ -33,7 +33,7 @@ export interface RelayConfig {
   /** Time after a change of its document at which an idle refused session is asked again. */
   readonly refusedIdleMs: number;
 
-  /** Time for a slow reader to catch up before it is closed with 1013. */
+  /** Time after which a congested session that reads almost nothing is closed with 1013. */
   readonly congestedMs: number;
   /**
    * A slow reader gets one more second for each of these bytes in its SyncStep2, so that a large document can load over

@@ -255,6 +255,7 @@ export class Relay {
       case "session-access":
       case "session-closed":
       case "session-congested":
+      case "session-reading":
       case "session-drained":
       case "session-timed": {
         const session = this.#sessions.get(event.session);
@@ -279,6 +280,8 @@ export class Relay {
         return this.#sessions.closed(session, event.abnormal);
       case "session-congested":
         return this.#attachments.fallBehind(session);
+      case "session-reading":
+        return this.#attachments.reading(session);
       case "session-drained":
         return this.#attachments.catchUp(session);
       case "session-timed":

@@ -10,6 +10,7 @@ export type SessionEvent =
   | SessionAccess
   | SessionClosed
   | SessionCongested
+  | SessionReading
   | SessionDrained
   | SessionTimed
   | DocumentsAwaited
@@ -83,6 +84,12 @@ export interface SessionClosed {
 /** The socket's send buffer exceeds the session's budget (1 MiB). */
 export interface SessionCongested {
   readonly type: "session-congested";
+  readonly session: SubscriberId;
+}
+
+/** The client of a congested socket is still reading. */
+interface SessionReading {
+  readonly type: "session-reading";
   readonly session: SubscriberId;
 }
 

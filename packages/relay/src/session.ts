@@ -51,6 +51,8 @@ interface Joining {
 interface Congested {
   readonly kind: "congested";
   readonly since: number;
+  /** When the client was last seen to read. */
+  readAt?: number;
   known: Uint8Array;
   ask: boolean;
   readonly again: boolean;

@@ -13,7 +13,8 @@
  *
  * 1. A channel is opened only on the way from `authenticating` to `opening`: after the offline copy has had its time to
  *    load, and with a token. Calls of the application cannot skip a state.
- * 2. At most one attempt is under way. The effect `drop` ends it, and none of its events arrives afterwards.
+ * 2. At most one attempt is under way. The effect `drop` ends it, and none of its events arrives afterwards. Only a
+ *    connection that was too slow to open goes on, and may bring `reached`.
  * 3. Backoff is reset by useful work, not by an open socket. A peer with a full disk syncs and then rejects each edit.
  * 4. Silence is counted in ticks, not read from a clock, so a suspended or busy page does not blame its peer.
  * 5. Only a rejection of the document's own name or content is final. Any other refusal is retried at long intervals.
@@ -31,6 +32,8 @@ import {
   RENAME_TRIES,
   RETURN_TICKS,
   RETURN_TICKS_MAX,
+  TICK_MS,
+  TIMEOUT_REQUESTS,
   TIMEOUT_TICKS,
 } from "../wire/limits.ts";
 import { CLOSE_OTHER_SPACE } from "../wire/multiplexer.ts";
@@ -48,8 +51,8 @@ export type FailoverEvent =
   /** The network or the foreground is back. */
   | { readonly type: "online" }
   | { readonly type: "stop" }
-  /** Sent every `TICK_MS`. `isWaiting` says whether edits are waiting for a peer's acknowledgement. */
-  | { readonly type: "tick"; readonly isWaiting: boolean }
+  /** Sent every `TICK_MS`. `isWaiting`: edits are waiting for a peer's acknowledgement. `requestMs`: see `Transport`. */
+  | { readonly type: "tick"; readonly isWaiting: boolean; readonly requestMs?: number | undefined }
   /** The delay of `wait` is over. */
   | { readonly type: "due" }
   | { readonly type: "token"; readonly error?: ClientError }
@@ -62,7 +65,9 @@ export type FailoverEvent =
   /** `hasEdits`: the document has edits that no peer has taken. */
   | { readonly type: "located"; readonly location: Location; readonly hasEdits: boolean }
   /** The peer of a `check` has started to sync. */
-  | { readonly type: "checked"; readonly peer: number };
+  | { readonly type: "checked"; readonly peer: number }
+  /** The connection of an attempt that timed out has opened, and no later attempt has got that far. */
+  | { readonly type: "reached"; readonly peer: number };
 
 export type FailoverEffect =
   /** Cancels the timer, the token request, the lookup and the check, and closes the channel. */
@@ -160,8 +165,13 @@ export class Failover {
 
   #stepActive(state: State, event: FailoverEvent): FailoverEffect[] {
     const isOffline = this.#sinceWork.failures >= this.#options.urls.length;
-    if (event.type === "online" && isOffline && ["waiting", "authenticating", "opening"].includes(state.kind))
-      return this.#retry(this.#error, 0);
+    if (["waiting", "authenticating", "opening"].includes(state.kind)) {
+      if (event.type === "online" && isOffline) return this.#retry(this.#error, 0);
+      if (event.type === "reached") {
+        this.#peer = event.peer;
+        return this.#connect(0, this.#error);
+      }
+    }
     switch (state.kind) {
       case "waiting":
         return event.type === "due" ? this.#authenticate() : [];
@@ -204,7 +214,10 @@ export class Failover {
         this.#sinceWork = { failures: -1, timeouts: 0 };
         return [{ type: "prefer", peer: this.#peer }];
       case "tick":
-        return [...this.#checkPreferred(state, event.isWaiting), ...this.#countSilence(state, event.isWaiting)];
+        return [
+          ...this.#checkPreferred(state, event.isWaiting),
+          ...this.#countSilence(state, event.isWaiting, event.requestMs),
+        ];
       case "checked":
         this.#preferred.returns++;
         this.#peer = event.peer;
@@ -222,12 +235,12 @@ export class Failover {
     return [this.#channel("check", this.#preferred.checks++ % this.#peer)];
   }
 
-  #countSilence(state: Open, isWaiting: boolean): FailoverEffect[] {
+  #countSilence(state: Open, isWaiting: boolean, requestMs = 0): FailoverEffect[] {
     const isSynced = state.kind === "synced";
     if (++state.silentTicks <= (isWaiting || !isSynced ? BUSY_TICKS : IDLE_TICKS)) return [];
     if (++state.probedTicks === 1 && isSynced) return [{ type: "probe" }];
     const rounds = Math.floor(this.#sinceWork.timeouts / this.#options.urls.length);
-    if (state.probedTicks <= TIMEOUT_TICKS * 2 ** rounds) return [];
+    if (state.probedTicks <= Math.max(TIMEOUT_TICKS * 2 ** rounds, (TIMEOUT_REQUESTS * requestMs) / TICK_MS)) return [];
     this.#sinceWork.timeouts++;
     return [{ type: "retire" }, ...this.#closed(0, "timeout")];
   }

@@ -70,6 +70,8 @@ export class ProviderDriver {
   #progress: Connection["progress"] | undefined;
   /** The channel that is checking a more preferred peer. */
   #check: Channel | undefined;
+  /** Gives up the connection of an earlier attempt, which was too slow to open. */
+  #stopWaiting: (() => void) | undefined;
 
   constructor(owner: Owner, peers: Peers, token: Token) {
     const { provider } = owner;
@@ -78,6 +80,8 @@ export class ProviderDriver {
     this.#token = token;
     this.#failover = new Failover(peers, Math.random);
     this.#connect = provider.connect.bind(provider);
+    // The state machine detects silence. The provider's own check would end any download after 30 s.
+    clearInterval(provider._checkInterval as number);
     const channel = (): Channel | undefined => this.#channel;
     // The provider calls this with `new`, which an arrow function does not allow.
     provider._WS = function () {
@@ -98,6 +102,7 @@ export class ProviderDriver {
   }
 
   handle(event: FailoverEvent): void {
+    if (["synced", "pause", "stop"].includes(event.type)) this.#stopWaiting?.();
     // Invariant 2.
     if (this.#events.push(event) > 1) return;
     try {
@@ -108,10 +113,12 @@ export class ProviderDriver {
   }
 
   tick(isWaiting: boolean): void {
-    const progress = this.#channel?.connection?.progress;
-    if (progress !== this.#progress) this.handle({ type: "heard" });
+    const channel = this.#channel;
+    const { progress, requestMs } = channel?.connection ?? {};
+    const mayBeQueued = channel?.queuedTicks && channel.queuedTicks--;
+    if (mayBeQueued && progress !== this.#progress) this.handle({ type: "heard" });
     this.#progress = progress;
-    this.handle({ type: "tick", isWaiting });
+    this.handle({ type: "tick", isWaiting, requestMs });
   }
 
   /** Tells the peer that it may ask for new tokens. A cookie can be renewed only by a new connection. */
@@ -125,7 +132,9 @@ export class ProviderDriver {
     const token = await this.#token.replace(this.#lastToken!, round);
     if (!token || attempt !== this.#attempt) return;
     this.#lastToken = token;
-    this.#sendToken(token);
+    // The peer keeps a token that has overtaken edits until an empty one follows them, or the grant is about to end.
+    const overtakes = this.#channel!.overtake?.(tokenMessage(token));
+    this.#sendToken(overtakes ? "" : token);
   }
 
   /** Calls a route of the HTTP API for this document, at the peer that it has connected to last. */
@@ -169,8 +178,7 @@ export class ProviderDriver {
         // Browsers cannot send WebSocket pings, but a peer always answers this query.
         return this.#channel!.send(Uint8Array.of(MESSAGE_QUERY_AWARENESS));
       case "retire":
-        this.#peers.noteSilence(this.#peers.urls.indexOf(provider.serverUrl));
-        return retire(this.#channel);
+        return this.#retire(this.#peers.urls.indexOf(provider.serverUrl));
       case "prefer":
         this.#peers.current = effect.peer;
         this.#peers.noteAnswer(effect.peer);
@@ -202,7 +210,18 @@ export class ProviderDriver {
   }
 
   #sendToken(token: string): void {
-    this.#owner.provider.ws?.send(concat([Uint8Array.of(MESSAGE_TOKEN), new TextEncoder().encode(token)]));
+    this.#owner.provider.ws?.send(tokenMessage(token));
+  }
+
+  #retire(peer: number): void {
+    const { connection } = this.#channel!;
+    this.#peers.noteSilence(peer);
+    retire(this.#channel);
+    this.#stopWaiting?.();
+    if (!connection || connection.transport) return;
+    this.#stopWaiting = connection.waitFor(() => {
+      if (this.#channel!.readyState !== 1) this.handle({ type: "reached", peer });
+    });
   }
 
   #open(peer: number, hasOwnSpace: boolean): Channel {
@@ -254,6 +273,10 @@ export class ProviderDriver {
     // document sends only awareness messages.
     check.onmessage = ({ data }) => new Uint8Array(data)[0] === MESSAGE_SYNC && this.handle({ type: "checked", peer });
   }
+}
+
+function tokenMessage(token: string): Uint8Array<ArrayBuffer> {
+  return concat([Uint8Array.of(MESSAGE_TOKEN), new TextEncoder().encode(token)]);
 }
 
 /** The fault may lie with this document alone, so the other documents keep their channels. */

@@ -5,12 +5,13 @@
  * Invariants
  *
  * 1. A connection never reopens a channel. It reports the close, and the document's `Failover` decides what follows.
- * 2. A connection ends with its last channel, so a client with nothing open holds no socket.
+ * 2. A connection ends when no document uses it or waits for it, so a client with nothing open holds no socket.
  */
 import { CLOSE_REOPEN } from "../wire/codes.ts";
-import { FALLBACK_MS, REDIAL_MS, UPGRADE_MS, UPGRADE_MS_MAX } from "../wire/limits.ts";
+import { FALLBACK_MS, QUEUED_TICKS, REDIAL_MS, TURN_TICKS, UPGRADE_MS, UPGRADE_MS_MAX } from "../wire/limits.ts";
 import {
   ACK,
+  AHEAD,
   CHANNELS_MAX,
   CHANNELS_SUBPROTOCOL,
   CLOSE,
@@ -18,6 +19,7 @@ import {
   MESSAGE,
   Multiplexer,
   OPEN,
+  PART,
   concat,
 } from "../wire/multiplexer.ts";
 import { HttpTransport } from "./http-transport.ts";
@@ -29,12 +31,16 @@ const SESSION_SUBPROTOCOL = "yarrow.v1";
 export interface Channel {
   /** Undefined for a real WebSocket, which is used with a peer that accepts no channels. */
   readonly connection?: Connection;
+  /** Ticks for which the transfers of other channels can still explain the silence of this one. */
+  queuedTicks?: number;
   readonly OPEN: number;
   readyState: number;
   onopen?: (() => void) | null;
   onmessage?: ((event: { data: ArrayBuffer }) => void) | null;
   onclose?: ((event: { code: number; reason?: string }) => void) | null;
   send(message: Uint8Array): void;
+  /** See `Multiplexer.overtake`. */
+  overtake?(message: Uint8Array): boolean;
   close(): void;
 }
 
@@ -50,17 +56,19 @@ export class Connections {
     const path = encodeURIComponent(name);
     const now = performance.now();
     if (now < this.#unsharedUntil.get(peer)!) return openWebSocket(`${peer}/${path}?client=yarrow`, token);
-    let connection = this.#latest.get(`${peer} ${space}`);
-    if (!connection || connection.isRetired) {
+    const key = `${peer} ${space}`;
+    const latest = this.#latest.get(key);
+    if (!latest || latest.isRetired) {
       // The URL names the first document, by which a router finds its space. A bad name must not stop the others.
       const url = `${peer}/${/^[^.].{0,767}$/.test(path) ? path : "-"}?client=yarrow`;
-      connection = new Connection(url, Math.max(this.dialAt.get(peer) ?? 0, now) - now, (code) => {
-        if (code === CLOSE_REOPEN) this.#unsharedUntil.set(peer, performance.now() + UPGRADE_MS_MAX);
+      const connection: Connection = new Connection(url, Math.max(this.dialAt.get(peer) ?? 0, now) - now, (code) => {
+        if (!code) this.#latest.set(key, connection);
+        else if (code === CLOSE_REOPEN) this.#unsharedUntil.set(peer, performance.now() + UPGRADE_MS_MAX);
         else this.dialAt.set(peer, performance.now() + REDIAL_MS);
       });
-      this.#latest.set(`${peer} ${space}`, connection);
+      this.#latest.set(key, connection);
     }
-    return connection.open(name, token);
+    return this.#latest.get(key)!.open(name, token);
   }
 }
 
@@ -70,8 +78,10 @@ export class Connection {
   progress = 0;
   /** Set when the connection has ended, is full or may be dead. New channels then get a new one. */
   isRetired = false;
+  declare requestMs: Transport["requestMs"];
   readonly #url: string;
-  readonly #failed: (code: number) => void;
+  readonly #dialled: (code?: number) => void;
+  readonly #waiting = new Set<() => void>();
   readonly #channels = new Map<number, [channel: Channel, request: Uint8Array, ...parts: Uint8Array[]]>();
   #lastId = 0;
   #multiplexer: Multiplexer | undefined;
@@ -80,31 +90,45 @@ export class Connection {
   #timer: ReturnType<typeof setTimeout> | undefined;
   #upgrades = 0;
 
-  /** Connects after `delayMs`. `failed` is called if that fails, with the code that the channels are closed with. */
-  constructor(url: string, delayMs: number, failed: (code: number) => void) {
+  /**
+   * Connects after `delayMs`. If that fails, `dialled` gets the code that the channels are closed with. It gets none if
+   * the connection opens after it was retired, and so takes new channels again.
+   */
+  constructor(url: string, delayMs: number, dialled: (code?: number) => void) {
     this.#url = url;
-    this.#failed = failed;
+    this.#dialled = dialled;
     this.#after(delayMs, () => this.#dial());
   }
 
   open(name: string, token: string | undefined): Channel {
     const id = ++this.#lastId;
-    const request = new TextEncoder().encode(JSON.stringify([name, token ?? ""]));
+    const request = new TextEncoder().encode(JSON.stringify([name, token ?? "", 1]));
     const channel: Channel = {
       connection: this,
       OPEN: 1,
       readyState: 0,
       send: (message) => channel.readyState === 1 && this.#multiplexer!.send(id, MESSAGE, message),
+      overtake: (message) => this.#multiplexer!.overtake(id, message),
       close: () => {
         channel.readyState = 3;
         if (!this.#channels.delete(id)) return;
         this.#multiplexer?.close(id);
-        if (!this.#channels.size) this.#end();
+        this.#endIfUnused();
       },
     };
     if (this.#channels.set(id, [channel, request]).size === CHANNELS_MAX) this.isRetired = true;
     this.#multiplexer?.send(id, OPEN, request);
+    this.#noteTurn(id);
     return channel;
+  }
+
+  /** Goes on connecting without a channel, until the returned function is called. */
+  waitFor(opened: () => void): () => void {
+    this.#waiting.add(opened);
+    return () => {
+      this.#waiting.delete(opened);
+      this.#endIfUnused();
+    };
   }
 
   /** Tries a WebSocket, and then HTTP too. While HTTP is in use, it tries again at growing intervals. */
@@ -155,16 +179,29 @@ export class Connection {
     if (kind === "websocket") {
       this.#http?.close();
       // The documents reopen their channels before this check.
-      this.#after(REDIAL_MS, () => this.#channels.size || this.#end());
+      this.#after(REDIAL_MS, () => this.#endIfUnused());
       if (this.transport) this.#closeChannels(CLOSE_REOPEN);
     }
     this.transport = kind;
+    this.requestMs = transport.requestMs;
+    this.progress++;
     this.#multiplexer = new Multiplexer(
       (bytes) => transport.send(bytes),
       // A listener that throws must not cost other documents the rest of the batch.
       (...frame) => queueMicrotask(() => this.#handle(...frame)),
+      (id, sentKind) => sentKind === PART && this.#noteTurn(id),
     );
     for (const [id, [, request]] of this.#channels) this.#multiplexer.send(id, OPEN, request);
+    for (const opened of this.#waiting) {
+      this.isRetired = false;
+      this.#dialled();
+      opened();
+    }
+  }
+
+  #noteTurn(id: number): void {
+    const [channel] = this.#channels.get(id) ?? [];
+    if (channel) channel.queuedTicks = QUEUED_TICKS + TURN_TICKS * this.#channels.size;
   }
 
   #handle(id: number, kind: number, payload: Uint8Array): void {
@@ -173,17 +210,25 @@ export class Connection {
     const entry = this.#channels.get(id);
     if (!entry || kind === ACK) return;
     const [channel] = entry;
+    this.#noteTurn(id);
     if (kind === OPEN) {
+      this.#multiplexer!.isPaced = payload.length > 0;
       channel.readyState = 1;
       channel.onopen?.();
     } else if (kind === CLOSE) {
       const [code, reason] = JSON.parse(new TextDecoder().decode(payload)) as [number, string];
       channel.close();
       channel.onclose?.({ code, reason });
+    } else if (kind === AHEAD) {
+      channel.onmessage?.({ data: concat([payload]).buffer });
     } else {
       entry.push(payload);
       if (kind === MESSAGE) channel.onmessage?.({ data: concat(entry.splice(2) as Uint8Array[]).buffer });
     }
+  }
+
+  #endIfUnused(): void {
+    if (!this.#channels.size && !this.#waiting.size) this.#end();
   }
 
   /** Without a code, the last channel has been closed. */
@@ -192,7 +237,7 @@ export class Connection {
     clearTimeout(this.#timer);
     this.#closeWebSocket();
     this.#http?.close();
-    if (code && !this.transport) this.#failed(code);
+    if (code && !this.transport) this.#dialled(code);
     this.#closeChannels(code!, reason);
   }
 

@@ -11,17 +11,20 @@ import { corsHint } from "../base/store.ts";
 import { STATUS_MISDIRECTED, STATUS_REPEATABLE } from "../wire/codes.ts";
 import {
   CLOSE_MS,
+  FALLBACK_MS,
   MISDIRECTED_MAX,
   SHORT_POLL_MS,
   SHORT_POLL_MS_MAX,
   WITHDRAW_MS,
   WITHDRAW_REPEATS,
 } from "../wire/limits.ts";
-import { concat } from "../wire/multiplexer.ts";
+import { AHEAD, KIND_AT, concat } from "../wire/multiplexer.ts";
 import { Poller } from "./long-poll.ts";
 import { isReactNative } from "./react-native.ts";
 
 export interface Transport {
+  /** Over HTTP, how long the first request took. Any other may need a new TCP connection too. */
+  readonly requestMs?: number | undefined;
   send(bytes: Uint8Array<ArrayBuffer>): void;
   close(): void;
 }
@@ -29,6 +32,7 @@ export interface Transport {
 const page = globalThis as Partial<EventTarget>;
 
 export class HttpTransport implements Transport {
+  requestMs = 0;
   readonly #url: string;
   readonly #failed: (reason: string) => void;
   // Proxies log the id and may route by it. The key proves ownership, so it travels only in request bodies.
@@ -36,6 +40,8 @@ export class HttpTransport implements Transport {
   readonly #key = crypto.getRandomValues(new Uint8Array(16));
   readonly #abort = new AbortController();
   readonly #queue: Uint8Array<ArrayBuffer>[] = [];
+  /** These get a request of their own, because the peer uses nothing of one until all of it has arrived. */
+  readonly #ahead: Uint8Array<ArrayBuffer>[] = [];
   #sends = 0;
   #isSending = false;
   #lastSend: Promise<unknown> | undefined;
@@ -58,19 +64,20 @@ export class HttpTransport implements Transport {
   }
 
   send(bytes: Uint8Array<ArrayBuffer>): void {
-    this.#queue.push(bytes);
+    (bytes[KIND_AT] === AHEAD ? this.#ahead : this.#queue).push(bytes);
     if (!this.#isSending) this.#drain().catch(this.#end);
   }
 
   /** Sends the last messages first. */
   close(): void {
     this.#isClosed = true;
-    if (this.#isSending) setTimeout(this.#end, CLOSE_MS);
+    if (this.#isSending) setTimeout(this.#end, CLOSE_MS + this.requestMs);
     else this.#end();
   }
 
   async #poll(received: (data: ArrayBuffer) => void): Promise<void> {
     const poller = new Poller();
+    const startedAt = performance.now();
     for (let count = 0; ; count++) {
       const receive = async (mayHold: boolean): Promise<ArrayBuffer> => {
         this.#pauseMs =
@@ -84,8 +91,10 @@ export class HttpTransport implements Transport {
       };
       const data = await poller.run(this.#url, receive);
       if (this.#isClosed) return;
+      this.requestMs ||= Math.ceil(performance.now() - startedAt);
       received(data);
-      if (data.byteLength) this.#pauseMs = 0;
+      // Node.js frees a TCP connection only in its next turn, and on a distant line a new one is expensive.
+      if (data.byteLength) this.#pauseMs = this.requestMs > FALLBACK_MS && !globalThis.location ? 1 : 0;
       if (this.#pauseMs) await new Promise<void>((resolve) => setTimeout((this.#endPause = resolve), this.#pauseMs));
     }
   }
@@ -113,8 +122,9 @@ export class HttpTransport implements Transport {
     this.#isSending = true;
     // Wait for the other batches of this turn, because each request costs a round trip.
     await Promise.resolve();
-    while (this.#queue.length) {
-      await (this.#lastSend = this.#post(`send=${this.#sends++}`, this.#queue.splice(0)));
+    while (this.#ahead.length || this.#queue.length) {
+      const batches = this.#ahead.length ? this.#ahead : this.#queue;
+      await (this.#lastSend = this.#post(`send=${this.#sends++}`, batches.splice(0)));
       // An answer is likely now.
       this.#pauseMs = 0;
       this.#endPause?.();
@@ -161,5 +171,7 @@ export class HttpTransport implements Transport {
   };
 
   readonly #leave = (): void =>
-    void this.#post("send=end", [], { keepalive: true, signal: timeoutSignal(CLOSE_MS) }).catch(() => {});
+    void this.#post("send=end", [], { keepalive: true, signal: timeoutSignal(CLOSE_MS + this.requestMs) }).catch(
+      () => {},
+    );
 }

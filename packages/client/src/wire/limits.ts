@@ -7,10 +7,15 @@ export const TICK_MS = 250;
 export const BUSY_TICKS = 4;
 export const IDLE_TICKS = 40;
 /**
- * Further silence after which the peer is abandoned. It doubles whenever all peers have timed out, because a large
- * message on a slow network also looks like silence.
+ * Further silence after which the peer is abandoned. It doubles whenever all peers have timed out, because a peer
+ * may be busy, or may be one that does not report the progress of a large message.
  */
 export const TIMEOUT_TICKS = 8;
+/** Over HTTP, that silence may last as long as this many first requests: a send and a poll may each have to connect. */
+export const TIMEOUT_REQUESTS = 2;
+/** How long the transfers of other documents excuse a document's silence, and how much longer for each open one. */
+export const QUEUED_TICKS = 100;
+export const TURN_TICKS = 4;
 /**
  * Time between checks of a more preferred peer. It doubles with each return, up to the maximum, because a follower or a
  * peer with a full disk passes the check and then rejects edits.
@@ -27,7 +32,7 @@ export const UPGRADE_MS = 5_000;
 export const UPGRADE_MS_MAX = 300_000;
 /** Shortest time between failed attempts to reach a peer or fetch a shared token, however many documents are open. */
 export const REDIAL_MS = 500;
-/** How long a closed HTTP connection may take to send its last messages. */
+/** How long a closed HTTP connection may take to send its last messages, beyond the time of its first request. */
 export const CLOSE_MS = 1_000;
 /** Repeats of an HTTP request that reaches the wrong peer. Among 12 peers, one request in 6,000 needs more. */
 export const MISDIRECTED_MAX = 100;

@@ -3,11 +3,17 @@
  * A client opens a channel with `OPEN` and the JSON `[name, token]`, and the peer accepts it with an empty `OPEN`.
  * Messages are those of y-websocket. Either side ends it with `CLOSE`, to which the peer adds `[code, reason]`.
  *
+ * A client offers pacing with a third element, `1`, and the peer agrees with that byte in its `OPEN`. Both ends then answer
+ * an empty `ACK`, and accept short fragments and `AHEAD`. Releases before 0.15.0 ignore the offer.
+ *
  * Invariants
  *
- * 1. A channel's messages arrive in order, or the channel closes. Nothing is retransmitted.
+ * 1. A channel's messages arrive in order, or the channel closes. Nothing is retransmitted. Only `AHEAD` overtakes.
  * 2. Channels take turns, one frame each, so a large message delays no other channel by more than the window.
  * 3. At most a window of data is in transit. Without that limit, the buffers of the network would undo invariant 2.
+ * 4. A receiver sees nothing of a batch until all of it has arrived, so fragments and batches follow the line's speed.
+ * 5. An empty `ACK` says that a transfer is under way, and asks for an acknowledgement. A sender that waits for its
+ *    paced window has always asked for one.
  */
 import { BATCH_BYTES } from "./limits.ts";
 
@@ -20,6 +26,8 @@ export const MESSAGE = 1;
 export const OPEN = 2;
 export const CLOSE = 3;
 export const ACK = 4;
+/** A whole message about tokens, which has overtaken the waiting frames of all channels. It is alone in its batch. */
+export const AHEAD = 5;
 
 /** Closes a channel whose space is not served on this connection, although a router may find it at the same address. */
 export const CLOSE_OTHER_SPACE = 4521;
@@ -28,93 +36,165 @@ export const CLOSE_OTHER_SPACE = 4521;
 export const CHANNELS_MAX = 2_000;
 /** The channel in four bytes, the kind in one, and the payload's length in two. */
 export const HEADER_BYTES = 7;
+export const KIND_AT = 4;
 export const FRAGMENT_BYTES = 32_768;
 /** Unacknowledged bytes at which a sender waits. Higher: more throughput on a long path, and longer delays on a slow one. */
 export const WINDOW_BYTES = 262_144;
+/** The paced window is what the line carries in this time. It starts at the minimum, as that of TCP does. */
+const PACED_MS = 2_000;
+const PACED_BYTES_MIN = 16_384;
+/** A fragment is an eighth of the paced window. */
+export const FRAGMENT_BYTES_MIN = 2_048;
 
 type Frame = readonly [channel: number, kind: number, payload: Uint8Array];
 
+const EMPTY = new Uint8Array();
+
 export class Multiplexer {
+  /** Set once both ends have agreed on pacing. */
+  isPaced = false;
+  /** The paced windows that may be in transit. A transport that queues and paces batches itself needs several. */
+  windows = 1;
   readonly #write: (bytes: Uint8Array<ArrayBuffer>) => void;
   readonly #handle: (...frame: Frame) => void;
   readonly #sent: ((...frame: Frame) => void) | undefined;
-  /** The waiting frames of each channel. The first channel has the next turn. */
+  readonly #isPeer: boolean | undefined;
+  /** The waiting messages of each channel. The first channel has the next turn. */
   readonly #queues = new Map<number, Frame[]>();
+  readonly #ahead: Frame[] = [];
   #bytesInTransit = 0;
   #bytesToAcknowledge = 0;
+  #pacedWindow = PACED_BYTES_MIN;
+  /** The bytes in transit that count towards the paced window. They fade, so typing needs no acknowledgements for it. */
+  #pacedBytes = 0;
+  #measuredAt = 0;
 
   /** `handle` is called with each received frame, and `sent` with each frame that leaves its queue. */
   constructor(
     write: (bytes: Uint8Array<ArrayBuffer>) => void,
     handle: (...frame: Frame) => void,
     sent?: (...frame: Frame) => void,
+    isPeer?: boolean,
   ) {
     this.#write = write;
     this.#handle = handle;
     this.#sent = sent;
+    this.#isPeer = isPeer;
   }
 
   /** Queues a message. All messages of one turn of the event loop are written together. */
   send(channel: number, kind: number, payload: Uint8Array): void {
-    if (!this.#queues.size) queueMicrotask(() => this.#flush());
+    if (!this.#queues.size) {
+      this.#pacedBytes *= this.#measure(0);
+      queueMicrotask(() => this.#flush());
+    }
     const queue = this.#queues.get(channel) ?? [];
     this.#queues.set(channel, queue);
-    let at = 0;
-    while (payload.length - at > FRAGMENT_BYTES)
-      queue.push([channel, PART, payload.subarray(at, (at += FRAGMENT_BYTES))]);
-    queue.push([channel, kind, payload.subarray(at)]);
+    queue.push([channel, kind, payload]);
+  }
+
+  /** Sends a message as `AHEAD`. Returns false instead if it may not overtake, or a client would not have to wait. */
+  overtake(channel: number, payload: Uint8Array): boolean {
+    const isNeedless = !this.#isPeer && this.#hasRoom();
+    if (!this.isPaced || isNeedless || payload.length > FRAGMENT_BYTES) return false;
+    this.#ahead.push([channel, AHEAD, payload]);
+    this.#flush();
+    return true;
   }
 
   /** Closes a channel without waiting for the window. Its messages that do not fit into the window are dropped. */
-  close(channel: number, payload: Uint8Array = new Uint8Array()): void {
-    this.#flush();
+  close(channel: number, payload: Uint8Array = EMPTY): void {
+    // A client's last edits get the whole window.
+    this.#flush(!this.#isPeer && this.#queues.has(channel));
     this.#queues.delete(channel);
-    this.#bytesInTransit += HEADER_BYTES + payload.length;
-    this.#write(encodeFrames([[channel, CLOSE, payload]]));
+    this.#writeAlone([channel, CLOSE, payload]);
   }
 
   /** Handles a batch of frames. Returns false if it is malformed. */
   receive(bytes: Uint8Array): boolean {
     const view = new DataView(bytes.buffer, bytes.byteOffset);
     let at = 0;
+    let acknowledged = 0;
+    let isAsked = false;
     while (at + HEADER_BYTES <= bytes.length) {
       const channel = view.getUint32(at);
-      const kind = bytes[at + 4]!;
+      const kind = bytes[at + KIND_AT]!;
       const size = HEADER_BYTES + view.getUint16(at + 5);
       const payload = bytes.subarray(at + HEADER_BYTES, (at += size));
-      if (at > bytes.length || kind > ACK) return false;
+      if (at > bytes.length || kind > AHEAD) return false;
       this.#handle(channel, kind, payload);
-      if (kind === ACK) this.#bytesInTransit -= channel;
-      else this.acknowledge(size);
+      if (kind !== ACK) this.#bytesToAcknowledge += size;
+      else if (channel) acknowledged += channel;
+      else isAsked = true;
     }
+    this.acknowledge(0, isAsked ? FRAGMENT_BYTES_MIN : undefined);
+    this.#bytesInTransit -= acknowledged;
+    // The rest has faded, and says nothing about the line's speed now.
+    const paced = Math.min(acknowledged, this.#pacedBytes);
+    this.#pacedBytes -= paced;
+    if (paced) this.#measure(paced);
     queueMicrotask(() => this.#flush());
     return at === bytes.length;
   }
 
   /** Counts bytes as processed. A negative count holds the sender back until the same count is given again. */
-  acknowledge(bytes: number): void {
+  acknowledge(bytes: number, bytesMin: number = WINDOW_BYTES / 4): void {
     this.#bytesToAcknowledge += bytes;
-    if (this.#bytesToAcknowledge < WINDOW_BYTES / 4) return;
-    this.#write(encodeFrames([[this.#bytesToAcknowledge, ACK, new Uint8Array()]]));
+    if (this.#bytesToAcknowledge < bytesMin) return;
+    this.#write(encodeFrames([[this.#bytesToAcknowledge, ACK, EMPTY]]));
     this.#bytesToAcknowledge = 0;
   }
 
-  #flush(): void {
-    while (this.#queues.size && this.#bytesInTransit < WINDOW_BYTES) {
+  /** Updates the paced window, a moving average, with the bytes that have crossed. Returns the weight of its past. */
+  #measure(bytes: number): number {
+    const now = performance.now();
+    const weight = PACED_MS / (PACED_MS + Math.max(now - this.#measuredAt, 0));
+    this.#measuredAt = now;
+    this.#pacedWindow = Math.min(Math.max((this.#pacedWindow + bytes) * weight, PACED_BYTES_MIN), WINDOW_BYTES);
+    return weight;
+  }
+
+  #hasRoom(ignoresPace?: boolean): boolean {
+    const fitsPace = ignoresPace || !this.isPaced || this.#pacedBytes < this.#pacedWindow * this.windows;
+    return fitsPace && this.#bytesInTransit < WINDOW_BYTES;
+  }
+
+  #flush(ignoresPace?: boolean): void {
+    while (this.#ahead.length && this.#hasRoom(true)) this.#writeAlone(this.#ahead.shift()!);
+    while (this.#queues.size && this.#hasRoom(ignoresPace)) {
       const batch: Frame[] = [];
-      const limit = this.#bytesInTransit + BATCH_BYTES;
-      // A channel that is inserted again is visited again, after all the others.
-      for (const [channel, queue] of this.#queues) {
-        if (this.#bytesInTransit >= limit) break;
-        const frame = queue.shift()!;
+      const limit = this.#bytesInTransit + Math.min(this.#pacedWindow / 4, this.#isPeer ? Infinity : BATCH_BYTES);
+      while (this.#queues.size && this.#bytesInTransit < limit) {
+        const frame = this.#takeTurn();
+        const size = HEADER_BYTES + frame[2].length;
         batch.push(frame);
-        this.#bytesInTransit += HEADER_BYTES + frame[2].length;
-        this.#queues.delete(channel);
-        if (queue.length) this.#queues.set(channel, queue);
+        this.#bytesInTransit += size;
+        // A request to open is acknowledged only when it is answered, and must not hold up the open channels.
+        if (frame[1] !== OPEN) this.#pacedBytes += size;
       }
-      this.#write(encodeFrames(batch));
+      // Invariant 5.
+      this.#write(encodeFrames(this.#pacedBytes < PACED_BYTES_MIN / 2 ? batch : [...batch, [0, ACK, EMPTY]]));
       for (const frame of batch) this.#sent?.(...frame);
     }
+  }
+
+  #writeAlone(frame: Frame): void {
+    this.#bytesInTransit += HEADER_BYTES + frame[2].length;
+    this.#write(encodeFrames([frame]));
+  }
+
+  /** Takes the next frame of the first channel, and moves that channel to the end. */
+  #takeTurn(): Frame {
+    const [channel, queue] = this.#queues.entries().next().value!;
+    const [, kind, payload] = queue[0]!;
+    // Every client accepts short fragments. A request to open must fit into one frame.
+    const size = kind === MESSAGE && (this.isPaced || this.#isPeer) ? this.#pacedWindow >> 3 : FRAGMENT_BYTES;
+    const isLast = payload.length <= size;
+    if (isLast) queue.shift();
+    else queue[0] = [channel, kind, payload.subarray(size)];
+    this.#queues.delete(channel);
+    if (queue.length) this.#queues.set(channel, queue);
+    return isLast ? [channel, kind, payload] : [channel, PART, payload.subarray(0, size)];
   }
 }
 

@@ -107,7 +107,8 @@ describe("a document", () => {
 
   it("[AUT101] is closed if it sends too much without a grant, and sends that again", LONG, async () => {
     const late = Promise.withResolvers();
-    const { peer, token, ann, gaps, expire } = await startExpiring(() => late.promise);
+    // On a shared connection, the token would overtake the edit.
+    const { peer, token, ann, gaps, expire } = await startExpiring(() => late.promise, { hocuspocus: false });
     await expire(100);
     await until(() => token.mock.calls.length === 2);
     textOf(ann).insert(0, "a".repeat(300_000));

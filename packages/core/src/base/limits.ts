@@ -144,6 +144,8 @@ export const SESSION_ANSWERS_UNREAD_MAX = 50_000;
  */
 export const SESSION_DRAIN_MS = 60_000;
 export const SESSION_DRAIN_BYTES_PER_SECOND = 128 * KIB;
+/** Interval at which both deadlines start again, if the session has read at `SESSION_ALIVE_BYTES_PER_SECOND`. */
+export const SESSION_READING_MS = 5_000;
 
 /** Backpressure threshold: with this many unsent bytes, live updates are no longer pushed to a link. */
 export const LINK_CONGESTED_BYTES = 8 * MIB;

@@ -10,17 +10,21 @@
  *    find their peer behind a load balancer without session affinity.
  * 4. Polls with the parameter `hold` are exempt from invariant 1: the client may withdraw the latest one and repeat it,
  *    and gets the same response. `hold=0` is answered at once. Status 201 tells the client that the peer knows this.
+ * 5. A client sees nothing of an answer until all of it has arrived, so answers follow the line's speed.
  */
 import { timingSafeEqual } from "node:crypto";
-import { STATUS_REPEATABLE, concat } from "@yarrow/client/wire";
+import { AHEAD, KIND_AT, STATUS_REPEATABLE, concat } from "@yarrow/client/wire";
 import { readWithinBudget } from "../http/body.ts";
 import { jsonReply } from "../http/error-reply.ts";
 import type { HttpRequest } from "../http/guard.ts";
 import { Reply } from "../http/reply.ts";
 import {
   ABANDONED_MS,
+  HTTP_ANSWER_BYTES_MIN,
+  HTTP_ANSWER_MS,
   HTTP_BODY_BYTES_MAX,
   HTTP_POLL_MS,
+  HTTP_WINDOWS,
   WITHDRAWN_TICKS,
   WITHDRAWN_TICK_MS,
 } from "../sessions/connection-limits.ts";
@@ -62,7 +66,7 @@ export class HttpSessions {
     if (isOpening && isCrowded())
       return jsonReply(503, { error: "too many files are open" }, { "retry-after": "1", connection: "close" });
     // Even a misdirected body is read, or a proxy that is still sending it would report an error instead of 421.
-    const body = await readBody(request, address, done);
+    const body = await readBody(request, address, done, (key, bytes) => this.#transports.get(id)?.arriving(key, bytes));
     const key = body.bytes.subarray(0, KEY_BYTES);
     if (key.length < KEY_BYTES)
       return jsonReply(400, { error: `the body must begin with a key of ${KEY_BYTES} bytes` });
@@ -98,6 +102,7 @@ export class HttpSessions {
 class HttpTransport implements Transport {
   connection: SharedConnection | undefined;
   bufferedAmount = 0;
+  readonly windows = HTTP_WINDOWS;
   readonly #key: Buffer;
   readonly #forget: () => void;
   readonly #next = { send: 0, receive: 0 };
@@ -109,6 +114,8 @@ class HttpTransport implements Transport {
   #latest: Promise<Reply> | undefined;
   /** Ends the poll that is being held. */
   #wake: (() => void) | undefined;
+  #answerBytesMax = HTTP_ANSWER_BYTES_MIN;
+  #lastAnswer = { bytes: 0, at: 0 };
   #isClosed = false;
 
   constructor(key: Buffer, forget: () => void) {
@@ -120,6 +127,11 @@ class HttpTransport implements Transport {
     return timingSafeEqual(key, this.#key);
   }
 
+  /** A further part of a request's body has arrived. */
+  arriving(key: Buffer, bytes: number): void {
+    if (this.opens(key) && this.connection?.arriving(bytes) === true) this.#heard();
+  }
+
   /** Counts a request, and returns whether it is the one that is due. */
   advance(direction: "send" | "receive", number: string | null): boolean {
     this.#heard();
@@ -127,6 +139,7 @@ class HttpTransport implements Transport {
   }
 
   poll(done: AbortSignal, hold: string | null, isOpening: boolean): Promise<Reply> {
+    this.#measure();
     const reply = this.#answer(done, hold, isOpening && hold !== null ? STATUS_REPEATABLE : 200);
     this.#latest = hold === null ? undefined : reply;
     return reply;
@@ -148,7 +161,8 @@ class HttpTransport implements Transport {
   send(bytes: Uint8Array): void {
     const last = this.#outgoing.at(-1);
     const isSmall = last !== undefined && last.length + bytes.length <= JOINED_BYTES;
-    this.#outgoing.push(isSmall ? concat([this.#outgoing.pop()!, bytes]) : bytes);
+    if (bytes[KIND_AT] === AHEAD) this.#outgoing.unshift(bytes);
+    else this.#outgoing.push(isSmall ? concat([this.#outgoing.pop()!, bytes]) : bytes);
     this.bufferedAmount += bytes.length;
     this.#wake?.();
   }
@@ -179,8 +193,30 @@ class HttpTransport implements Transport {
     // Unless the poll was withdrawn, the page has closed the connection or has been closed itself.
     if (done.aborted && !this.#isClosed) this.#closeAfter(hold === null ? 0 : WITHDRAWN_TICKS);
     if (this.#isClosed && this.#outgoing.length === 0) return closed();
-    this.bufferedAmount = 0;
-    return new Reply(status, BINARY, Buffer.concat(this.#outgoing.splice(0)));
+    return new Reply(status, BINARY, this.#takeAnswer());
+  }
+
+  /** Invariant 5. A poll shows that the last answer has arrived, but a small one shows only the round trip. */
+  #measure(): void {
+    const { bytes, at } = this.#lastAnswer;
+    if (bytes < HTTP_ANSWER_BYTES_MIN) return;
+    const elapsedMs = Math.max(1, performance.now() - at);
+    this.#answerBytesMax = Math.max(HTTP_ANSWER_BYTES_MIN, (bytes * HTTP_ANSWER_MS) / elapsedMs);
+  }
+
+  /** Takes whole batches. After the last session, no further poll may come. */
+  #takeAnswer(): Buffer {
+    const bytesMax = !this.#isClosed && this.connection?.hasSessions === true ? this.#answerBytesMax : Infinity;
+    let count = 0;
+    let bytes = 0;
+    for (const { length } of this.#outgoing) {
+      if (bytes >= HTTP_ANSWER_BYTES_MIN && bytes + length / 2 > bytesMax) break;
+      count += 1;
+      bytes += length;
+    }
+    this.bufferedAmount -= bytes;
+    this.#lastAnswer = { bytes, at: performance.now() };
+    return Buffer.concat(this.#outgoing.splice(0, count));
   }
 
   #closeAfter(ticks: number): void {
@@ -191,18 +227,21 @@ class HttpTransport implements Transport {
 
 /**
  * Reads a body within its address's share of the upload budget, because the user is not known before the key has been
- * read. Of a body that is too large or cut short, only the key is returned.
+ * read. Of a body that is too large or cut short, only the key is returned. `arriving` is called with each chunk that
+ * follows the key's.
  */
 async function readBody(
   request: HttpRequest,
   address: string,
   done: AbortSignal,
+  arriving: (key: Buffer, bytes: number) => void,
 ): Promise<{ readonly bytes: Buffer; readonly isComplete: boolean }> {
   const chunks: Uint8Array[] = [];
   const { promise: handled, resolve } = Promise.withResolvers<void>();
   let size = 0;
   try {
     await readWithinBudget(request, { user: `address ${address}`, handled }, done, (chunk) => {
+      if (size >= KEY_BYTES) arriving(Buffer.concat(chunks.slice(0, KEY_BYTES), KEY_BYTES), chunk.length);
       chunks.push(chunk);
       size += chunk.length;
       if (size > HTTP_BODY_BYTES_MAX) throw new RangeError("the body is too large");

@@ -15,13 +15,21 @@ import { CLOSE_TRY_LATER } from "./rejections.ts";
 
 const CLOSE_ABNORMAL = 1006;
 
+/** What has crossed a connection. Its channels take turns, so each of them is moving while these numbers grow. */
+export interface Traffic {
+  /** Only its growth matters: a batch can count both while it arrives and afterwards. */
+  readonly bytesRead: number;
+  /** The bytes that the client has made room for by reading. */
+  readonly bytesSent: number;
+}
+
 export class Channel extends EventEmitter {
   readonly backsOff = true;
   readonly path: string;
   readyState: WebSocket["readyState"] = WebSocket.OPEN;
   /** Bytes that wait for the connection's window. */
   writableLength = 0;
-  bytesRead = 0;
+  readonly traffic: Traffic;
   /** The user whose share of the upload budget this channel uses. */
   user = "";
   /** False for a stock provider over HTTP. */
@@ -33,11 +41,16 @@ export class Channel extends EventEmitter {
   #partsBytes = 0;
   #upload: Upload | undefined;
 
-  constructor(id: number, name: string, multiplexer: Multiplexer) {
+  constructor(id: number, name: string, multiplexer: Multiplexer, traffic: Traffic) {
     super();
     this.#id = id;
     this.path = encodeURIComponent(name);
     this.#multiplexer = multiplexer;
+    this.traffic = traffic;
+  }
+
+  get bytesRead(): number {
+    return this.traffic.bytesRead;
   }
 
   get writable(): boolean {
@@ -46,15 +59,14 @@ export class Channel extends EventEmitter {
 
   /** Handles a fragment from the client. Returns false if it takes its message over the size limit. */
   receive(fragment: Uint8Array, isLast: boolean): boolean {
-    this.bytesRead += fragment.length;
     if (this.#parts === undefined) return true;
     this.#partsBytes += fragment.length;
     if (this.#partsBytes > SESSION_FRAME_BYTES_MAX) {
       this.#discard();
       return false;
     }
-    // Copied, because a view would keep the frames of other channels in memory.
-    this.#parts.push(Buffer.from(fragment));
+    // Copied, because a view would keep the frames of other channels in memory. So would a part of Node's pool.
+    this.#parts.push(isLast ? Buffer.from(fragment) : Buffer.from(new Uint8Array(fragment).buffer));
     if (!isLast) {
       if (this.#partsBytes > UPLOAD_SMALL_BYTES) this.#charge();
       return true;
@@ -73,6 +85,11 @@ export class Channel extends EventEmitter {
     const payload = payloadOf(frame);
     this.writableLength += payload.length;
     this.#multiplexer.send(this.#id, MESSAGE, payload);
+  }
+
+  /** See `Multiplexer.overtake`. */
+  overtake(message: Uint8Array): boolean {
+    return this.writable && this.#multiplexer.overtake(this.#id, message);
   }
 
   /** Some of the written bytes have left the queue. */

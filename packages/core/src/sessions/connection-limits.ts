@@ -15,6 +15,14 @@ export const UNREAD_REFUSALS_MAX: number = CHANNELS_MAX;
 export const IDLE_CONNECTIONS_MAX = 1_000;
 /** A connection without an open document is closed after this time. */
 export const IDLE_CONNECTION_MS = 30_000;
+/** While a batch is arriving, its client is told so at this interval. Clients wait 2 s for a sign of life. */
+export const PROGRESS_MS = 1_000;
+/** An answer to a poll is sized so that the next poll comes after this time. Clients wait 3 s during a download. */
+export const HTTP_ANSWER_MS = 2_000;
+/** The size of the first answer, and the least to which it shrinks. */
+export const HTTP_ANSWER_BYTES_MIN = 6_144;
+/** The paced windows that may wait for polls. Lower: answers cannot grow. Higher: documents take turns less often. */
+export const HTTP_WINDOWS = 4;
 /** How long an HTTP poll is held when there is nothing to send. It is below the idle timeouts of common proxies. */
 export const HTTP_POLL_MS = 8_000;
 /** A connection over HTTP is closed after this time without a request. */
@@ -35,6 +43,8 @@ export const HTTP_BODY_BYTES_MAX: number = 2 * WINDOW_BYTES;
 export const RENEWAL_LEAD_SHARE: number = 1 / 3;
 export const RENEWAL_LEAD_MS_MAX = 10_000;
 export const RENEWAL_LEAD_MS_MIN = 150;
+/** A token that has overtaken edits waits for them until this long before the grant ends, which is left for its check. */
+export const RENEWAL_CHECK_MS = 1_000;
 /** How often the client is asked after the end of its grant, and how long each answer may take. */
 export const RENEWAL_LATE_ROUNDS = 2;
 export const RENEWAL_ROUND_MS = 1_500;
@@ -45,7 +55,7 @@ export const RENEWAL_TOKEN_BYTES_MAX: number = FRAGMENT_BYTES;
 
 /** How long a stale tab may stay silent after the peer's request for its edits has reached it. */
 export const HAND_OVER_QUIET_MS = 5_000;
-/** How long a stale tab may take to hand over its edits. It then reconnects. */
+/** How long a stale tab may take to hand over its edits, unless they are still arriving. It then reconnects. */
 export const HAND_OVER_MS_MAX = 600_000;
 
 /** Pause before the conflicts of a watched document are read again after a failure. */

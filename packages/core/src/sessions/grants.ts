@@ -24,6 +24,7 @@ import type { SessionInfo } from "../api/sessions.ts";
 import type { FailedAttempts } from "../auth/failed-attempts.ts";
 import { SessionGrant } from "./session-grant.ts";
 import type { GrantedSessions, SessionGrantParts } from "./session-grant.ts";
+import type { TokenChecks } from "./token-renewal.ts";
 import { wakeAt } from "./wake-at.ts";
 
 /** Concurrent `authorize` calls during a recheck. Limited so that new connections are still served. */
@@ -132,11 +133,12 @@ export class Grants {
   }
 
   /** Takes a token that Yarrow's client has sent on an open session; see `token-renewal.ts`. */
-  receiveToken(id: SubscriberId, token: string, address: string): void {
-    this.#held.get(id)?.receiveToken(token, {
+  receiveToken(id: SubscriberId, token: string, address: string, order?: "ahead"): void {
+    const checks: TokenChecks = {
       mayTry: () => this.#attempts.mayTry(address),
       refused: (answer) => this.#attempts.refused(answer, address),
-    });
+    };
+    this.#held.get(id)?.receiveToken(token, checks, order);
   }
 
   /** The access of a session's credential to another document, if it allows writing. Errors: YARROW_TIMEOUT. */

@@ -16,6 +16,7 @@ import { CLOSE_DELETED, REASON_ERASED, REASON_SAVED } from "@yarrow/client/wire"
 import { YarrowError } from "@yarrow/protocol";
 import { FrameReader, buildBinaryFrame, stateVectorMessage } from "@yarrow/relay";
 import { HAND_OVER_MS_MAX, HAND_OVER_QUIET_MS } from "./connection-limits.ts";
+import { isSending } from "./delivery-timer.ts";
 import { CLOSE_TRY_LATER } from "./rejections.ts";
 
 /** The user of a stale tab. */
@@ -72,7 +73,7 @@ export class HandOver {
   readonly #session: StaleSession;
   /** Why the session is closed. */
   readonly #reason: string;
-  readonly #deadline: NodeJS.Timeout;
+  #deadline: NodeJS.Timeout | undefined;
   #quiet: NodeJS.Timeout | undefined;
   #state: State = "starting";
 
@@ -80,7 +81,7 @@ export class HandOver {
     this.#edits = edits;
     this.#session = session;
     this.#reason = reason;
-    this.#deadline = setTimeout(() => this.#close("later"), HAND_OVER_MS_MAX).unref();
+    this.#startDeadline();
     this.#await(edits.seen(session.writer().name), (seen) => {
       if (typeof seen === "string") this.#close(seen);
       else if (session.isReader) this.#close("refused");
@@ -127,6 +128,15 @@ export class HandOver {
 
   get #isAsking(): boolean {
     return this.#state === "asked for news" || this.#state === "asked for everything";
+  }
+
+  #startDeadline(): void {
+    const before = this.#session.bytesRead();
+    this.#deadline = setTimeout(() => {
+      const isArriving = this.#isAsking && isSending(this.#session.bytesRead() - before, HAND_OVER_MS_MAX);
+      if (isArriving) this.#startDeadline();
+      else this.#close("later");
+    }, HAND_OVER_MS_MAX).unref();
   }
 
   #ask(state: State, stateVector: Uint8Array): void {

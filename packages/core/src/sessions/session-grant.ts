@@ -62,10 +62,12 @@ export class SessionGrant implements GrantHolder, RenewedSession {
     }
   }
 
-  /** Takes a token from the client. An empty one says that the client can fetch new ones. */
-  receiveToken(token: string, checks: TokenChecks): void {
-    if (token === "") this.#renewal ??= new TokenRenewal(this, checks);
-    else this.#renewal?.receive(token);
+  /** Takes a token from the client. The first empty one says that it can fetch new ones, and others follow overtaken edits. */
+  receiveToken(token: string, checks: TokenChecks, order?: "ahead"): void {
+    if (order === "ahead") this.#renewal?.receiveAhead(token);
+    else if (token !== "") this.#renewal?.receive(token);
+    else if (this.#renewal === undefined) this.#renewal = new TokenRenewal(this, checks);
+    else this.#renewal.caughtUp();
   }
 
   ask(request: AskingRequest, settle: (answer: Grant | Refused) => void): void {

@@ -22,8 +22,6 @@ import {
   CLOSE_TIMEOUT_MS,
   SESSION_BUFFER_BYTES_MAX,
   SESSION_CONGESTED_BYTES,
-  SESSION_DRAIN_BYTES_PER_SECOND,
-  SESSION_DRAIN_MS,
   SESSION_HEARTBEAT_MS,
   STATELESS_BYTES_MAX,
 } from "../base/limits.ts";
@@ -33,6 +31,7 @@ import { Channel } from "./channel.ts";
 import type { ConflictWatch } from "./conflict-watch.ts";
 import { RENEWAL_INPUT_BYTES_MAX, RENEWAL_TOKEN_BYTES_MAX } from "./connection-limits.ts";
 import { DeliveryTimer, isSending } from "./delivery-timer.ts";
+import { DrainDeadline } from "./drain-deadline.ts";
 import { HandOver, announcedClient } from "./hand-over.ts";
 import type { StaleEditsPort, StaleSession } from "./hand-over.ts";
 import { HeldMessages } from "./held-messages.ts";
@@ -118,8 +117,8 @@ interface Session {
   timer: DeliveryTimer | undefined;
   /** Each session has its own timer, because pinging thousands in one turn would stall the event loop. */
   readonly heartbeat: NodeJS.Timeout;
-  /** Set while the session is congested. When it fires, the connection is terminated. */
-  stalled: NodeJS.Timeout | undefined;
+  /** Set while the session is congested. When it expires, the connection is terminated. */
+  stalled: DrainDeadline | undefined;
   /** The largest frame since the socket last drained. A merged document can exceed the size limit, and must still open. */
   frameBytesMax: number;
   stopListening: (() => void) | undefined;
@@ -243,7 +242,7 @@ export class SessionSockets {
       acknowledges: shared !== undefined,
       backsOff: backsOff || shared !== undefined,
       isBridge,
-      // Yarrow's client extends its own timeout, and a channel has no pings of its own.
+      // Yarrow's client has no timeout for a whole message, and a channel has no pings of its own.
       takesParts: !isBridge && !backsOff && webSocket instanceof SessionWebSocket,
     });
     if (!isBridge) this.#options.opened?.(session.info);
@@ -330,7 +329,9 @@ export class SessionSockets {
   requestToken(id: SubscriberId, round: number): void {
     const session = this.#sessions.get(id);
     if (session === undefined) return;
-    this.#queue(session, Buffer.from(buildBinaryFrame(Uint8Array.of(MESSAGE_TOKEN, round))));
+    const request = Uint8Array.of(MESSAGE_TOKEN, round);
+    if (session.socket instanceof Channel && session.socket.overtake(request)) return;
+    this.#queue(session, Buffer.from(buildBinaryFrame(request)));
     this.flush();
   }
 
@@ -585,7 +586,7 @@ export class SessionSockets {
   }
 
   #end(session: Session, abnormal: boolean): void {
-    clearTimeout(session.stalled);
+    session.stalled?.stop();
     clearInterval(session.heartbeat);
     session.timer?.stop();
     session.stopListening?.();
@@ -643,18 +644,20 @@ export class SessionSockets {
       return;
     }
     if (session.stalled !== undefined) return;
-    const waitMs = SESSION_DRAIN_MS + (waiting / SESSION_DRAIN_BYTES_PER_SECOND) * 1_000;
-    session.stalled = setTimeout(() => {
-      this.#options.counters.sessionsCutOff += 1;
-      session.webSocket.terminate();
-    }, waitMs);
+    session.stalled = new DrainDeadline(session.socket, {
+      reading: () => this.#options.submit({ type: "session-reading", session: session.id }),
+      expired: () => {
+        this.#options.counters.sessionsCutOff += 1;
+        session.webSocket.terminate();
+      },
+    });
     this.#options.counters.sessionsCongested += 1;
     this.#options.submit({ type: "session-congested", session: session.id });
   }
 
   #onDrain(session: Session): void {
     if (session.stalled === undefined) return;
-    clearTimeout(session.stalled);
+    session.stalled.stop();
     session.stalled = undefined;
     session.frameBytesMax = 0;
     if (session.state === "open") this.#options.submit({ type: "session-drained", session: session.id });

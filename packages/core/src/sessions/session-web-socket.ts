@@ -25,6 +25,8 @@ export class SessionWebSocket extends WebSocket {
   user = "";
   /** Resolves when the engine has stored the messages received so far. */
   committed: () => Promise<void> = nextTurn;
+  /** Called with the size of each chunk that leaves a message incomplete. */
+  arriving: ((bytes: number) => void) | undefined;
   #unreadAnswers = 0;
   #unreadBytes = 0;
   #gate: FrameGate | undefined;
@@ -104,6 +106,7 @@ export class SessionWebSocket extends WebSocket {
       this.#isStopped = true;
       this.pause();
     }
+    if (chunk !== undefined && gate.bufferedBytes > 0) this.arriving?.(chunk.length);
     if (gate.bufferedBytes <= UPLOAD_SMALL_BYTES || this.readyState === WebSocket.CLOSED) return;
     this.#upload ??= uploads.begin(this.user, { resume: () => this.#resume(), refuse: (why) => this.#refuse(why) });
     if (this.#upload.grow(gate.bufferedBytes)) return;

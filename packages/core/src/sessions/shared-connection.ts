@@ -6,14 +6,19 @@
  * 1. A client sends nothing on a channel before it is accepted, so only the requests to open one are buffered. They are
  *    acknowledged when they are answered, which limits them to the window.
  * 2. A document's problem closes only its channel. Only a violation of the framing or of a limit closes the connection.
+ * 3. A client cannot see its upload move, so the peer tells it while a batch is arriving.
  */
 import {
   ACK,
+  AHEAD,
   CLOSE,
   CLOSE_OTHER_SPACE,
   FRAGMENT_BYTES,
+  FRAGMENT_BYTES_MIN,
   HEADER_BYTES,
+  KIND_AT,
   MESSAGE,
+  MESSAGE_TOKEN,
   Multiplexer,
   OPEN,
   PART,
@@ -31,9 +36,12 @@ import {
   AUTHORIZATIONS_MAX,
   CONNECTION_DOCUMENTS_MAX,
   OPENING_BYTES_MAX,
+  PROGRESS_MS,
+  RENEWAL_TOKEN_BYTES_MAX,
   UNREAD_BYTES_MAX,
   UNREAD_REFUSALS_MAX,
 } from "./connection-limits.ts";
+import { isSending } from "./delivery-timer.ts";
 import { CLOSE_DENIED, CLOSE_EXPIRED, CLOSE_GOING_AWAY, CLOSE_NAME_INVALID, CLOSE_TRY_LATER } from "./rejections.ts";
 import type { Refusal } from "./rejections.ts";
 import type { SessionSockets } from "./session-sockets.ts";
@@ -42,6 +50,8 @@ import { withToken } from "./with-token.ts";
 export interface Transport {
   /** Bytes that the client has not taken yet. */
   readonly bufferedAmount: number;
+  /** See `Multiplexer.windows`. */
+  readonly windows?: number;
   send(bytes: Uint8Array): void;
   close(): void;
 }
@@ -70,10 +80,13 @@ interface Opening {
   readonly name: string;
   readonly token: string;
   readonly bytes: number;
+  readonly offersPacing: boolean;
 }
 
 const CLOSE_NORMAL = 1000;
 const EMPTY = new Uint8Array();
+const EMPTY_ACK = encodeFrames([[0, ACK, EMPTY]]);
+const AGREES_TO_PACING = Uint8Array.of(1);
 
 export class SharedConnection {
   readonly #parts: SharedConnectionParts;
@@ -84,6 +97,10 @@ export class SharedConnection {
   /** The requests that have not been answered, and those of them that still wait for their turn. */
   readonly #openings = new Map<number, Opening>();
   readonly #waiting = new Set<number>();
+  readonly #traffic = { bytesRead: 0, bytesSent: 0 };
+  /** When the client was last sent an acknowledgement, and the bytes of incomplete batches since. */
+  #acknowledgedAt = -Infinity;
+  #arrivedBytes = 0;
   #openingBytes = 0;
   #authorizations = 0;
   /** Refusals since the client had last taken everything. */
@@ -101,13 +118,35 @@ export class SharedConnection {
     this.#multiplexer = new Multiplexer(
       (bytes) => this.#write(bytes),
       (id, kind, payload) => this.#handle(id, kind, payload),
-      (id, _kind, payload) => this.#channels.get(id)?.channel.sent(payload.length),
+      (id, _kind, payload) => {
+        this.#traffic.bytesSent += payload.length;
+        this.#channels.get(id)?.channel.sent(payload.length);
+      },
+      true,
     );
-    transport.send(encodeFrames([[0, ACK, EMPTY]]));
+    this.#multiplexer.windows = transport.windows ?? 1;
+    transport.send(EMPTY_ACK);
+  }
+
+  /** Only such a connection gets more time while its bytes move. */
+  get hasSessions(): boolean {
+    return this.#channels.size > 0;
   }
 
   receive(bytes: Uint8Array): void {
+    this.#traffic.bytesRead += bytes.length;
     if (!this.#isClosed && !this.#multiplexer.receive(bytes)) this.close();
+  }
+
+  /** A part of a batch has arrived. Returns true if it shows an upload in progress, and the client has been told. */
+  arriving(bytes: number): boolean {
+    if (!this.hasSessions) return false;
+    this.#traffic.bytesRead += bytes;
+    this.#arrivedBytes += bytes;
+    if (performance.now() - this.#acknowledgedAt < PROGRESS_MS || !isSending(this.#arrivedBytes, PROGRESS_MS))
+      return false;
+    this.#write(EMPTY_ACK);
+    return true;
   }
 
   /** The peer is stopping. A connection with sessions closes after the last of them. */
@@ -130,6 +169,10 @@ export class SharedConnection {
 
   #write(bytes: Uint8Array): void {
     if (this.#isClosed) return;
+    if (isAcknowledgement(bytes)) {
+      this.#acknowledgedAt = performance.now();
+      this.#arrivedBytes = 0;
+    }
     if (this.#transport.bufferedAmount > UNREAD_BYTES_MAX) this.close();
     else this.#transport.send(bytes);
   }
@@ -138,11 +181,14 @@ export class SharedConnection {
     if (this.#isClosed || kind === ACK) return;
     if (kind === OPEN) return this.#request(id, payload);
     // Many tiny fragments would take far more memory than their bytes.
-    if (kind === PART && payload.length !== FRAGMENT_BYTES) return this.close();
+    const { isPaced } = this.#multiplexer;
+    if (kind === PART && payload.length < (isPaced ? FRAGMENT_BYTES_MIN : FRAGMENT_BYTES)) return this.close();
+    if (kind === AHEAD && (!isPaced || payload[0] !== MESSAGE_TOKEN)) return this.close();
     if (kind === CLOSE) this.#settle(id);
     // Frames for a channel that has just been closed may still be in transit.
     const { channel, session } = this.#channels.get(id) ?? {};
     if (channel === undefined || session === undefined) return;
+    if (kind === AHEAD) return this.#takeToken(session, payload.subarray(1));
     if (kind !== CLOSE) {
       if (!channel.receive(payload, kind === MESSAGE)) this.#parts.sessions.rejectTooLarge(session);
       return;
@@ -152,16 +198,22 @@ export class SharedConnection {
     channel.end(CLOSE_NORMAL);
   }
 
+  #takeToken(session: SubscriberId, token: Uint8Array): void {
+    const { authentication, address } = this.#parts;
+    if (token.length > RENEWAL_TOKEN_BYTES_MAX) return;
+    authentication?.grants.receiveToken(session, Buffer.from(token).toString(), address, "ahead");
+  }
+
   #request(id: number, payload: Uint8Array): void {
     const isInUse = this.#openings.has(id) || this.#channels.has(id);
     const isFull = this.#openingBytes > OPENING_BYTES_MAX;
     if (isInUse || isFull) return this.close();
-    const [given, token] = readRequest(payload) ?? [];
+    const [given, token, offersPacing = false] = readRequest(payload) ?? [];
     const bytes = HEADER_BYTES + payload.length;
     // A null name stands for the document in the URL, which only the peer can tell from a proxy's path prefix.
     const name = given ?? this.#parts.name;
     this.#hasStockProvider ||= given === null;
-    this.#openings.set(id, { name, token: token ?? "", bytes });
+    this.#openings.set(id, { name, token: token ?? "", bytes, offersPacing });
     this.#openingBytes += bytes;
     this.#multiplexer.acknowledge(-bytes);
     // The client splits a request that exceeds a frame. The usual cause is an error page in place of a token.
@@ -219,11 +271,12 @@ export class SharedConnection {
     }
     const overLimit = hasRoom() ? grant && authentication?.users.refuseSession(grant, name) : "too many sessions";
     if (overLimit !== undefined) return this.#refuse(id, CLOSE_TRY_LATER, overLimit);
+    this.#multiplexer.isPaced ||= this.#openings.get(id)!.offersPacing;
     this.#settle(id);
     if (this.#isClosed) return;
-    const channel = new Channel(id, name, this.#multiplexer);
+    const channel = new Channel(id, name, this.#multiplexer, this.#traffic);
     channel.isYarrowClient = !this.#hasStockProvider;
-    this.#multiplexer.send(id, OPEN, EMPTY);
+    this.#multiplexer.send(id, OPEN, this.#multiplexer.isPaced ? AGREES_TO_PACING : EMPTY);
     const session = sessions.open(channel, channel, name, address, grant);
     if (grant !== undefined) authentication?.grants.hold(session, asking, name, grant);
     this.#channels.set(id, { channel, session });
@@ -254,11 +307,19 @@ export class SharedConnection {
   }
 }
 
+function isAcknowledgement(batch: Uint8Array): boolean {
+  return batch.length === HEADER_BYTES && batch[KIND_AT] === ACK;
+}
+
 /** Returns undefined if the request is malformed. */
-function readRequest(payload: Uint8Array): readonly [name: string | null, token: string] | undefined {
+function readRequest(
+  payload: Uint8Array,
+): readonly [name: string | null, token: string, offersPacing: boolean] | undefined {
   try {
-    const [name, token] = JSON.parse(new TextDecoder().decode(payload)) as unknown[];
-    return (name === null || typeof name === "string") && typeof token === "string" ? [name, token] : undefined;
+    const [name, token, offer] = JSON.parse(new TextDecoder().decode(payload)) as unknown[];
+    return (name === null || typeof name === "string") && typeof token === "string"
+      ? [name, token, offer === 1]
+      : undefined;
   } catch {
     return undefined;
   }

@@ -42,6 +42,9 @@ export class SharedConnections {
       isHeard = false;
     }, SESSION_HEARTBEAT_MS).unref();
     webSocket.on("pong", () => (isHeard = true));
+    webSocket.arriving = (bytes) => {
+      if (connection.arriving(bytes)) isHeard = true;
+    };
     webSocket.on("message", (bytes: Buffer, isBinary: boolean) => {
       isHeard = true;
       if (isBinary && !webSocket.isTruncated) connection.receive(bytes);

@@ -9,6 +9,7 @@
  * 2. The client is not asked about a grant that its present credential can renew, because fetching a token may need the user.
  * 3. Each round admits one token, and each end of a grant has a fixed number of rounds.
  * 4. Before its end, only a token that `authorize` has understood changes a grant. Any other leaves it as it is.
+ * 5. A token that has overtaken edits waits for them for as long as the grant allows, because it may have fewer rights.
  */
 import type { AskingRequest } from "../api/auth.ts";
 import { readToken } from "../auth/authorize.ts";
@@ -16,6 +17,7 @@ import type { Grant, Refused } from "../auth/authorize.ts";
 import { endsAt } from "../auth/forecasts.ts";
 import { refusesUser } from "../auth/refused-users.ts";
 import {
+  RENEWAL_CHECK_MS,
   RENEWAL_LATE_ROUNDS,
   RENEWAL_LEAD_MS_MAX,
   RENEWAL_LEAD_MS_MIN,
@@ -56,6 +58,10 @@ export class TokenRenewal {
   #checked = 0;
   #inUse = 0;
   #cancelTimer: (() => void) | undefined;
+  /** A token that has overtaken edits, while it waits for them. */
+  #ahead: { readonly token: string; readonly cancelTimer: () => void } | undefined;
+  /** The tokens that have overtaken edits which have not arrived yet. */
+  #overtakings = 0;
 
   constructor(session: RenewedSession, checks: TokenChecks) {
     this.#session = session;
@@ -80,7 +86,24 @@ export class TokenRenewal {
     this.#askLate(1);
   }
 
+  /** Invariant 5. */
+  receiveAhead(token: string): void {
+    this.#overtakings += 1;
+    const dueAt = this.#session.grant.until - RENEWAL_CHECK_MS;
+    if (dueAt <= Date.now()) return this.receive(token);
+    if (!this.#awaitsToken || this.#ahead !== undefined) return;
+    this.#ahead = { token, cancelTimer: wakeAt(dueAt, () => this.receive(token)) };
+  }
+
+  /** The edits that one token has overtaken have arrived. */
+  caughtUp(): void {
+    this.#overtakings = Math.max(0, this.#overtakings - 1);
+    if (this.#overtakings === 0 && this.#ahead !== undefined) this.receive(this.#ahead.token);
+  }
+
   receive(token: string): void {
+    this.#ahead?.cancelTimer();
+    this.#ahead = undefined;
     if (!this.#awaitsToken || !this.#checks.mayTry()) return;
     this.#awaitsToken = false;
     const session = this.#session;
@@ -97,6 +120,7 @@ export class TokenRenewal {
   }
 
   stop(): void {
+    this.#ahead?.cancelTimer();
     this.#cancelTimer?.();
     this.#state = "stopped";
   }
