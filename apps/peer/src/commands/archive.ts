@@ -91,12 +91,12 @@ const lesson: readonly Block[] = [
 async function reportOnArchives(
   url: string,
   options: ArchiveOptions,
-  run: (space: string) => Promise<Report>,
+  run: (space: string, isExpected: boolean) => Promise<Report>,
   merge = mergeParts,
 ): Promise<ExitCode> {
   const replicas = options.space === undefined ? await archivedReplicas(url) : [];
-  if (replicas.length === 0) return printReport(await run(options.space ?? UNLISTED), options);
-  return printReports(await runEach(replicas, run, 1), options, merge);
+  if (replicas.length === 0) return printReport(await run(options.space ?? UNLISTED, false), options);
+  return printReports(await runEach(replicas, (space) => run(space, true), 1), options, merge);
 }
 
 async function showStatus(url: string, options: ArchiveOptions): Promise<ExitCode> {
@@ -133,10 +133,10 @@ function formatSummary({ url, clusterId, since, peers, log, bases }: ArchiveSumm
 async function verify(url: string, options: ArchiveOptions): Promise<ExitCode> {
   const { verifyArchive } = await import("@yarrow/core");
   let cancelled: AbortSignal | undefined;
-  return reportOnArchives(url, options, async (space) => {
+  return reportOnArchives(url, options, async (space, isExpected) => {
     cancelled?.throwIfAborted();
     const json = await withBackupProgress(options.json ?? false, (onProgress, signal) =>
-      verifyArchive(url, { space, onProgress, signal: (cancelled = signal) }),
+      verifyArchive(url, { space, isExpected, onProgress, signal: (cancelled = signal) }),
     );
     const { objects, bytes, rows, bad, gaps } = json;
     const lines = bad.map(({ detail }) => `${ink("bad", "red")}  ${printable(detail)}`);

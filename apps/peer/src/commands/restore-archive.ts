@@ -4,9 +4,14 @@ import { ink, printable } from "../terminal/paint.ts";
 import { count } from "../terminal/quantity.ts";
 import type { RestoreJob, Restored } from "./restore-file.ts";
 
-export async function restoreFromArchive(url: string, space: string, job: RestoreJob): Promise<Restored> {
+export async function restoreFromArchive(
+  url: string,
+  space: string,
+  job: RestoreJob,
+  isExpected: boolean,
+): Promise<Restored> {
   const { data, into, ...options } = job;
-  const restored = await restoreArchive(url, into, { ...options, space });
+  const restored = await restoreArchive(url, into, { ...options, space, isExpected });
   const { peerId, clusterId, documents, changedMs, sinceMs, missing, apart, isSameCluster } = restored;
   const at = job.at === undefined ? null : new Date(job.at);
   const lastChange = changedMs === 0 ? null : new Date(changedMs);

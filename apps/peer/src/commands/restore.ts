@@ -11,6 +11,7 @@ import {
   spaceFolder,
   storedReplicas,
   UNLISTED,
+  YarrowError,
 } from "@yarrow/core/command";
 import { isArchiveUrl } from "../config/archive-url.ts";
 import { EXIT_CODES } from "../exit-code.ts";
@@ -111,12 +112,16 @@ async function restoreAll(source: string, spaces: readonly string[], options: Re
   const { data, json = false } = options;
   const parts = await withBackupProgress(json, (onProgress, signal) =>
     restoreTogether(data, (staging) =>
-      runAll(spaces, (space) => restoreReplica(source, space, staging, options, { onProgress, signal })),
+      runAll(spaces, (space) => restoreReplica(source, space, staging, options, { onProgress, signal }, true)),
     ),
   ).catch((error: unknown) => {
     // Scripts start an empty peer if there is no archive, which is wrong if only one space lacks it.
     if (error instanceof Error && error.name === "NoArchiveError") error.name = "YarrowError";
-    throw error;
+    if (!(error instanceof YarrowError) || error.code !== "YARROW_HISTORY_GONE") throw error;
+    // A new space cannot be told from one whose history has expired, so leaving it out is the operator's decision.
+    throw new YarrowError(error.code, error.message, {
+      hint: "Choose a later time. If the space was added after that time, restore each of the others with --space NAME.",
+    });
   });
   // A manifest describes one file, so it appears only under `spaces`.
   const code = await printReports(parts, options, (all) => ({ ...mergeParts(all), data, backup: undefined }));
@@ -139,6 +144,7 @@ async function restoreReplica(
   folder: string,
   { data, at, cluster, acceptDamage }: RestoreOptions,
   watch: Pick<RestoreJob, "onProgress" | "signal">,
+  isExpected = false,
 ): Promise<Restored> {
   const job = {
     data: spaceFolder(data, space),
@@ -149,7 +155,8 @@ async function restoreReplica(
     ...watch,
   };
   // Imported on demand, so that help and usage errors need not load the store.
-  if (isArchiveUrl(source)) return (await import("./restore-archive.ts")).restoreFromArchive(source, space, job);
+  if (isArchiveUrl(source))
+    return (await import("./restore-archive.ts")).restoreFromArchive(source, space, job, isExpected);
   const { refuseOtherSpace, restoreFromFile } = await import("./restore-file.ts");
   const file = backupOf(source, space);
   if (space !== UNLISTED) refuseOtherSpace(file, space);

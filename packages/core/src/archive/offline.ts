@@ -6,6 +6,7 @@ import { runInBackupThread } from "../backup/run-backup.ts";
 import type { BackupWatch } from "../backup/run-backup.ts";
 import { hashClusterName } from "../base/text/cluster-name.ts";
 import type { PastDocumentInfo } from "../api/history.ts";
+import { HistoryGoneError } from "../features/history/history-gone.ts";
 import { listNames } from "../scopes/combine.ts";
 import { spaceArchiveUrl, spaceNameProblem, spaceOf, UNLISTED } from "../scopes/space-name.ts";
 import { ArchiveReader } from "./archive-reader.ts";
@@ -24,6 +25,14 @@ export interface ArchiveChoice {
   readonly space?: string | undefined;
 }
 
+interface ArchiveJobOptions extends BackupWatch, ArchiveChoice {
+  /**
+   * Set it if you know that the archive exists, as after the job for another space. An outage is then waited out from the
+   * first request on, and a missing archive counts as one.
+   */
+  readonly isExpected?: boolean | undefined;
+}
+
 /**
  * Restores an archive into the data folder of a new peer, at its latest state or at the time `at`. The folder appears
  * complete or not at all. Unless `cluster` is given, it is isolated (`apart`) until a peer is started on it with
@@ -34,15 +43,14 @@ export interface ArchiveChoice {
 export async function restoreArchive(
   url: string,
   folder: string,
-  options: BackupWatch &
-    ArchiveChoice & {
-      readonly at?: Date | number | undefined;
-      readonly cluster?: string | undefined;
-      /** Restore what is left although objects are missing. */
-      readonly acceptDamage?: boolean | undefined;
-    } = {},
+  options: ArchiveJobOptions & {
+    readonly at?: Date | number | undefined;
+    readonly cluster?: string | undefined;
+    /** Restore what is left although objects are missing. */
+    readonly acceptDamage?: boolean | undefined;
+  } = {},
 ): Promise<RestoredArchive> {
-  const { at, cluster, acceptDamage = false, space, ...watch } = options;
+  const { at, cluster, acceptDamage = false, space, isExpected = false, ...watch } = options;
   const timeMs = at === undefined ? undefined : Math.floor(Number(at));
   if (timeMs !== undefined && !Number.isFinite(timeMs))
     throw new YarrowError("YARROW_CONFIG_INVALID", `at must be a Date or a timestamp in ms, not ${String(at)}`);
@@ -54,6 +62,7 @@ export async function restoreArchive(
     timeMs,
     clusterId,
     acceptDamage,
+    isExpected,
   };
   return runInBackupThread(job, watch);
 }
@@ -62,9 +71,9 @@ export async function restoreArchive(
  * Reads every object of an archive and reports those that are damaged or missing. Errors: YARROW_RESTORE_REFUSED if
  * there is no archive, YARROW_ARCHIVE_UNREACHABLE, YARROW_ARCHIVE_REFUSED.
  */
-export async function verifyArchive(url: string, options: BackupWatch & ArchiveChoice = {}): Promise<VerifiedArchive> {
-  const { space, ...watch } = options;
-  const job: VerifyArchive = { kind: "verify-archive", url: await chooseArchive(url, space) };
+export async function verifyArchive(url: string, options: ArchiveJobOptions = {}): Promise<VerifiedArchive> {
+  const { space, isExpected = false, ...watch } = options;
+  const job: VerifyArchive = { kind: "verify-archive", url: await chooseArchive(url, space), isExpected };
   return runInBackupThread(job, watch);
 }
 
@@ -122,7 +131,13 @@ export async function listArchived(
   const listed: PastDocumentInfo[][] = [];
   for (const replica of replicas) {
     if (replica !== holderOf(prefix) && !replica.startsWith(prefix)) continue;
-    const found = await listOne(spaceArchiveUrl(url, replica), options, true);
+    const found = await listOne(spaceArchiveUrl(url, replica), options, true).catch((error: unknown) => {
+      if (!(error instanceof HistoryGoneError)) throw error;
+      throw Object.assign(error, {
+        message: `space ${replica}: ${error.message}`,
+        hint: "Choose a later time, or list each of the other spaces with --space NAME (option space).",
+      });
+    });
     listed.push(found.filter(({ name }) => holderOf(name) === replica));
   }
   return listed.flat().sort((a, b) => compareNames(a.name, b.name));

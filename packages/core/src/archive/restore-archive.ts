@@ -44,6 +44,8 @@ export interface RestoreArchive {
   readonly clusterId: ClusterId | undefined;
   /** Restore what is left although objects are missing. */
   readonly acceptDamage?: boolean;
+  /** The caller has seen the archive. */
+  readonly isExpected?: boolean;
   /** For `restoreIfEmpty`: the folder may contain other files, as long as it has no replica. */
   readonly atStart?: boolean;
 }
@@ -76,7 +78,7 @@ export async function restoreArchive(job: RestoreArchive, report: Report): Promi
 
   if (job.atStart !== true) assertEmpty(folder);
   report.begin("documents");
-  const archive = await openArchive(job.url, report);
+  const archive = await openArchive(job.url, report, job.isExpected);
   const { storage, contents, clusterId: archivedId } = archive;
   const clusterId = job.clusterId ?? clusterOf(archive);
   if (job.timeMs !== undefined) assertRetained(contents, job.timeMs);

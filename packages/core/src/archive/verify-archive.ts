@@ -11,6 +11,8 @@ import { openArchive } from "./open-archive.ts";
 export interface VerifyArchive {
   readonly kind: "verify-archive";
   readonly url: string;
+  /** The caller has seen the archive. */
+  readonly isExpected?: boolean;
 }
 
 export interface VerifiedArchive {
@@ -24,9 +26,9 @@ export interface VerifiedArchive {
 }
 
 /** Errors: YARROW_RESTORE_REFUSED if there is no archive, and those of the object store. */
-export async function verifyArchive({ url }: VerifyArchive, report: Report): Promise<VerifiedArchive> {
+export async function verifyArchive({ url, isExpected }: VerifyArchive, report: Report): Promise<VerifiedArchive> {
   report.begin("rows");
-  const { storage, contents } = await openArchive(url, report);
+  const { storage, contents } = await openArchive(url, report, isExpected);
   const bad = new Map(missingMarkers(contents));
   const reader = new ArchiveReader(storage);
   const objects = new Map<string, Pick<Piece, "key" | "bytes">>(contents.log.map((object) => [object.key, object]));
