@@ -39,7 +39,7 @@ import { assembleParts, timedParts } from "./parts.ts";
 import type { QuarantinedDocument } from "./quarantine/quarantine.ts";
 import type { ReplicaDemotionStatus } from "./demotion/demotion.ts";
 import type { RoleRefusal } from "./roles.ts";
-import type { Searches } from "./searches/search-reports.ts";
+import type { Searches, ReplicaSearchMark } from "./searches/search-reports.ts";
 import { completeMs, knowsPeers, mayLag } from "./sites/completeness.ts";
 import type { NeighbourStore } from "./sites/site-list.ts";
 import type { SitesStatus } from "./sites/site-status.ts";
@@ -240,6 +240,11 @@ export class Replica {
   /** Lets linked peers know how far this one has searched for conflicts. Call it before the first step. */
   reportSearches(searches: Searches): void {
     this.#parts.searches.connect(searches);
+  }
+
+  /** What a promotion would search, and which writers hold that up. It reads the log. */
+  searchMark(now: number): ReplicaSearchMark {
+    return this.#parts.searches.status(now);
   }
 
   /** The fingerprint of the whole set, as in `status`. */
@@ -465,7 +470,7 @@ export class Replica {
       case "hand-over":
         return void this.#later.push(() => this.#parts.departure.handOver(event));
       case "closing":
-        this.#parts.departure.sayFarewell();
+        this.#later.push(() => this.#parts.departure.sayFarewell());
         return this.#parts.sites.takeEvent(event, now);
       case "forget-peer":
       case "set-health":
@@ -511,7 +516,7 @@ export class Replica {
       case "link-heard":
         return this.#parts.links.heard(event.link, now);
       case "link-closed":
-        return this.#parts.links.linkClosed(event.link, event.reason, now);
+        return this.#linkClosed(event, now);
       case "link-congested":
       case "link-drained":
         return this.#parts.publisher.congestion(event.link, event.type === "link-congested", now);
@@ -595,6 +600,17 @@ export class Replica {
       this.#parts.reconciler.linkOpened(link);
       this.#parts.copies.linkOpened(then);
       this.#parts.confirmations.linkOpened(then);
+    });
+  }
+
+  /** A departed peer's last report may be in this batch, and is read only after the commit. */
+  #linkClosed({ link: id, reason }: Extract<Event, { type: "link-closed" }>, now: number): void {
+    const { links, searches } = this.#parts;
+    const link = links.get(id);
+    if (link?.hasSaidFarewell !== true) return links.linkClosed(id, reason, now);
+    this.#later.push((then) => {
+      searches.departed(link);
+      links.linkClosed(id, reason, then);
     });
   }
 

@@ -52,6 +52,7 @@ function formatProcess(status: StatusReport): string {
     ...formatName(name),
     ["address", url ?? "not listening"],
     ...formatDemotion(status),
+    ...formatSearchMark(status),
     ["documents", formatDocuments(documents)],
     ["sessions", String(sessions)],
     ["store", `${formatBytes(store.bytes)}, durability ${store.synchronous}`],
@@ -69,6 +70,7 @@ function formatReplica(status: StatusReport): string {
     ...(status.role === "follower" ? ([["writers", formatWriters(status)]] as const) : []),
     ...formatDemotion(status),
     ...formatLag(status),
+    ...formatSearchMark(status),
     ["cluster", status.clusterId ?? "not decided yet: it will join the cluster of the first peer it reaches"],
     ...formatMembers(status),
     ...formatPhase(status),
@@ -100,6 +102,17 @@ function formatDemotion({ demotion }: StatusReport): (readonly [string, string])
   if (!demotion) return [];
   const peers = demotion.peers.map((peer) => `${formatPeer(peer)} ${printable(peer.detail ?? "has confirmed")}`);
   return [["demotion", `${demotion.state}: ${peers.join("; ") || "no peer was linked"}`]];
+}
+
+/** Only a follower has a mark, and earlier releases report none. */
+export function formatSearchMark({ searchMark }: StatusReport): (readonly [string, string])[] {
+  if (typeof searchMark?.ageMs !== "number") return [];
+  const { ageMs, awaitedWriters } = searchMark;
+  const age = ageMs === 0 ? "all edits are searched" : `${formatDuration(ageMs)} old`;
+  const writers = awaitedWriters.map((one) =>
+    /^0+$/.test(one.peerId) ? "a rolled-back or unnamed writer" : formatPeer(one),
+  );
+  return [["mark", writers.length === 0 ? age : `${age}; awaits ${[...new Set(writers)].join(", ")}`]];
 }
 
 /** Earlier releases report no name. */

@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from "node:util";
 import { expect, it } from "vitest";
-import { formatLinks } from "../../src/commands/status-view.ts";
+import { formatLinks, formatSearchMark } from "../../src/commands/status-view.ts";
 import type { StatusReport } from "../../src/control.ts";
 
 const LINK: StatusReport["links"][number] = {
@@ -38,4 +38,14 @@ it("[AE20] a progress bar shows a peer's initial sync", () => {
     `catching up  ${"█".repeat(18)}${"░".repeat(6)}  75 %  750,000 of 1,000,000 documents, 10,000 a second, 25 s left, from abababababab`,
   );
   expect(show({ documents: 0, total: 0, perSecond: 0 })).toContain("0 % ");
+});
+
+it("[CNF371] a follower's status has the age of its mark, and names each awaited writer once", () => {
+  const show = (ageMs, awaitedWriters = []) => formatSearchMark({ searchMark: { ageMs, awaitedWriters } })[0]?.[1];
+  const instance = { peerId: "ab".repeat(16), name: "web-1" };
+  expect(show(null, [instance])).toBeUndefined();
+  expect(show(0)).toBe("all edits are searched");
+  expect(stripVTControlCharacters(show(25_000, [instance, instance, { peerId: "0".repeat(32), name: null }]))).toBe(
+    "25 s old; awaits abababababab (web-1), a rolled-back or unnamed writer",
+  );
 });

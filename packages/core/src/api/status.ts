@@ -36,6 +36,8 @@ export interface PeerStatus {
    * after a restart until the demotion is repeated.
    */
   readonly demotion?: DemotionStatus | undefined;
+  /** How far back a promotion would search for conflicts, and which writers hold that up. It covers all spaces. */
+  readonly searchMark?: SearchMarkStatus | undefined;
   /** The known writers and their addresses: this peer if it is a writer, and the linked writers. */
   readonly writers: readonly PeerPlace[];
   /** Linked followers that this peer replicates from. If no writer is known here, one of them may know one. */
@@ -142,6 +144,17 @@ export interface PeerStatus {
    * `problems` cover the whole process. The other fields describe the documents outside spaces, if there are any.
    */
   readonly spaces?: readonly SpaceStatus[] | undefined;
+}
+
+/** How far a follower knows that its writers have searched for conflicts. A promotion searches the later edits. */
+export interface SearchMarkStatus {
+  /** The age of the oldest edit that a promotion would search, or 0 if there is none. Undefined on a writer. */
+  readonly ageMs: number | undefined;
+  /**
+   * The writers whose report this peer or its upstream peer awaits. A busy writer is listed for seconds at a time. An id
+   * of zeros stands for a writer that was rolled back, or for more than eight.
+   */
+  readonly awaitedWriters: readonly { readonly peerId: PeerId; readonly name: string | undefined }[];
 }
 
 /** The progress or outcome of a demotion. */

@@ -259,6 +259,10 @@ export const statusReport: z.ZodType<StatusReport> = z.object({
     }),
   ).describe("Peers that are reached only through a linked peer."),
   background: list(z.string()).nullable().describe("Pending background work, one line for each part."),
+  searchMark: z
+    .object({ ageMs: unknownAmount, awaitedWriters: list(z.object({ peerId, name: z.string().nullable() })) })
+    .nullable()
+    .describe("The age of the oldest edit that a promotion would search, and the writers whose searches are awaited."),
   demotion: z
     .object({
       state: demotionState,

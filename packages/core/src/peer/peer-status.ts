@@ -10,12 +10,17 @@ import { expendableBytes } from "../store/disk-space/expendable-files.ts";
 import type { PeerContext } from "./peer-context.ts";
 
 export function createStatusReader(running: PeerContext): () => PeerStatus {
-  const { replica, clock } = running.parts;
+  const { replica, clock, store } = running.parts;
   let last = replica.status(clock());
+  let mark = replica.searchMark(clock());
   return () => {
     // A closed store cannot be read, so the last status is reused.
-    if (!running.isOver) last = replica.status(clock());
-    return describe(running, last);
+    if (!running.isOver) {
+      last = replica.status(clock());
+      mark = store.syncs.peek(() => replica.searchMark(clock()));
+    }
+    const awaitedWriters = mark.awaited.map((peerId) => ({ peerId, name: running.services.peerNames.of(peerId) }));
+    return { ...describe(running, last), searchMark: { ageMs: mark.ageMs, awaitedWriters } };
   };
 }
 

@@ -1,6 +1,6 @@
 /** The status of a host: a summary of each space, totals, and the problems of all of them. */
 import type { SpaceStatus } from "../api/spaces.ts";
-import type { PeerStatus } from "../api/status.ts";
+import type { PeerStatus, SearchMarkStatus } from "../api/status.ts";
 import { overallState } from "../base/monitoring/demotion-state.ts";
 import type { Problem } from "../base/monitoring/problems.ts";
 import { combineRoots } from "../scopes/combine.ts";
@@ -101,6 +101,7 @@ export class HostStatus {
         quarantined: count("quarantined"),
       },
       demotion: combineDemotions(demotions),
+      searchMark: combineSearchMarks(all.flatMap(({ searchMark }) => searchMark ?? [])),
       conflicts: sum(({ conflicts }) => conflicts),
       repairs: sum(({ repairs }) => repairs),
       sessions: sum(({ sessions }) => sessions),
@@ -132,6 +133,14 @@ export class HostStatus {
   #uncopied({ name, backend }: Space, { state }: PeerStatus): string | undefined {
     return backend && state === "ready" ? describeUncopied(name, backend, this.#directory.root) : undefined;
   }
+}
+
+function combineSearchMarks(all: readonly SearchMarkStatus[]): SearchMarkStatus {
+  const ages = all.flatMap(({ ageMs }) => ageMs ?? []);
+  return {
+    ageMs: ages.length === 0 ? undefined : Math.max(...ages),
+    awaitedWriters: all.flatMap(({ awaitedWriters }) => awaitedWriters),
+  };
 }
 
 function combineDemotions(all: readonly PeerStatus["demotion"][]): PeerStatus["demotion"] {

@@ -131,11 +131,15 @@ export class Departure {
     this.#attempts.clear();
   }
 
-  /** Call just before the links are closed. */
+  /** Call just before the links are closed, when nothing is staged. */
   sayFarewell(): void {
     if (!this.#parts.ephemeral) return;
     this.#redialAt = Number.POSITIVE_INFINITY;
-    for (const link of this.#parts.links.open()) link.send({ type: "farewell" });
+    for (const link of this.#parts.links.open()) {
+      // The other writers await the report of this one's last searches.
+      this.#parts.reconciler.sendDigest(link, false);
+      link.send({ type: "farewell" });
+    }
   }
 
   /** Call when nothing is staged. */

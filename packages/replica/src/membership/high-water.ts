@@ -1,7 +1,7 @@
 /**
  * Rollback detection. Keeps a high-water mark of the last sequence number that each other peer reported, and raises an
- * alarm when a peer returns with a lower one, as after restoring an old disk. The alarm is only for operators:
- * anti-entropy restores the missing changes by itself.
+ * alarm when a peer returns with a lower one, as after restoring an old disk. Anti-entropy needs no alarm, and
+ * restores the missing changes by itself.
  *
  * Invariants
  * 1. A peer's mark only grows. Once a rolled-back peer is in sync again, the mark is reset to what that peer reports.
@@ -68,6 +68,11 @@ export class HighWater {
   /** Returns the active alarms. */
   list(): RolledBack[] {
     return [...this.#alarms.values()];
+  }
+
+  /** Whether that peer has returned with older data, and has not caught up yet. */
+  isRolledBack(peerId: PeerId): boolean {
+    return this.#alarms.has(keyOf(peerId, false));
   }
 
   /** The peers with which this process has had a link. */

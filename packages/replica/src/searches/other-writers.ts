@@ -15,7 +15,7 @@ export interface OtherWritersStore {
   write(awaited: AwaitedWriters): void;
 }
 
-/** Stands for writers that are too many to name. No peer has a link to it, so it is awaited until its history expires. */
+/** Stands for writers that are too many to name, or were rolled back. No peer has a link to it, so it is awaited until its history expires. */
 export const FURTHER_WRITERS = "0".repeat(32) as PeerId;
 
 const AWAITED_MAX = 256;
@@ -54,6 +54,14 @@ export class OtherWriters {
     const key = fits ? id : FURTHER_WRITERS;
     this.#awaited.set(key, through);
     if (through > (this.#stored?.get(key) ?? 0)) this.#save();
+  }
+
+  /** Awaits these writers in the place of one whose own reports will tell no more. */
+  replace(id: PeerId, successors: readonly PeerId[]): void {
+    const through = this.#awaited.get(id);
+    if (through === undefined) return;
+    this.#awaited.delete(id);
+    for (const successor of successors) this.add(successor, Math.max(through, this.#awaited.get(successor) ?? 0));
   }
 
   /** `doneThrough` gives the position up to which a writer no longer has to be awaited. */

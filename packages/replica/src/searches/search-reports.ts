@@ -8,8 +8,9 @@
  * 4. A follower passes on its own marks, and vouches beyond them only for the rows that it had as a writer.
  * 5. A writer vouches for content from other writers only once all that it came through have searched it too.
  * 6. Each writer records only its own users, so one that has met another writer vouches for no authors.
+ * 7. A writer that returns with a shorter log gets its own content back, and never searches that. Its reports do not release it.
  */
-import type { PeerId, SearchMarks, SearchProgress } from "@yarrow/protocol";
+import type { PeerId, ProcessId, SearchMarks, SearchProgress } from "@yarrow/protocol";
 import { equalBytes, REPORTED_WRITERS_MAX } from "@yarrow/protocol";
 import type { Link } from "../links/link.ts";
 import type { Links } from "../links/links.ts";
@@ -41,6 +42,12 @@ export interface SearchReportsParts {
   readonly links: Links;
 }
 
+export interface ReplicaSearchMark {
+  /** The age of the oldest row that a promotion would search, or 0 without one. Undefined on a writer. */
+  readonly ageMs: number | undefined;
+  readonly awaited: readonly PeerId[];
+}
+
 /** The shortest time between two beats with a report, and the time after which an unchanged one is repeated. */
 const REPORT_MS = 100;
 const REPEAT_MS = 1_000;
@@ -52,12 +59,18 @@ interface LinkState {
   authors?: ArrivalSequence | undefined;
   /** The writers on whose searches those marks depend. */
   awaited?: readonly PeerId[];
+  /** The writers that an upstream peer awaits. Its marks allow for them, so only the status needs this. */
+  awaitedUpstream?: readonly PeerId[];
+  /** The least position that the other peer's log has reached. It reports one rarely, but each broadcast was a row there. */
+  reached: ArrivalSequence;
   lastBeat?: { readonly at: number; readonly progress: SearchProgress };
 }
 
 export class SearchReports {
   readonly #parts: SearchReportsParts;
   readonly #links = new WeakMap<Link, LinkState>();
+  /** For each awaited writer, the link on which its last content came. */
+  readonly #sources = new Map<PeerId, { readonly processId: ProcessId | undefined; readonly state: LinkState }>();
   #own: { readonly searches: Searches; readonly others: OtherWriters } | undefined;
   /** The result of `Searches.done` in this step, which takes time in proportion to the backlog. */
   #done: SearchMarks | undefined;
@@ -77,16 +90,34 @@ export class SearchReports {
     return searches !== undefined && searches.done().conflicts < searches.ownThrough();
   }
 
+  /** Call it after `HighWater.linkOpened`. */
   linkOpened(link: Link): void {
     if (isBetweenWriters(link)) this.#own?.others.noteLink();
+    if (this.#own === undefined || !this.#isRolledBack(link)) return;
+    const { others } = this.#own;
+    const affected = [...others.awaited.keys()].filter((id) => this.#withTheirs([id]).includes(link.peerId!));
+    for (const id of affected) others.replace(id, [FURTHER_WRITERS]);
+  }
+
+  /** Call it before the link of a peer that has left for good is closed. Those that it awaited report for themselves. */
+  departed(link: Link): void {
+    const { peerId } = link;
+    if (this.#own === undefined || peerId === undefined) return;
+    const { others } = this.#own;
+    const { conflicts = 0, awaited = [] } = this.#state(link);
+    if (conflicts >= (others.awaited.get(peerId) ?? Infinity)) others.replace(peerId, awaited);
   }
 
   /** Call when content from this link has been staged. */
-  received(link: Link): void {
-    if (isBetweenWriters(link)) this.#own?.others.add(link.peerId!, this.#parts.highWater.own + 1);
+  received(link: Link, way: "broadcast" | "repair"): void {
+    if (this.#own === undefined || !isBetweenWriters(link)) return;
+    const state = this.#state(link);
+    if (way === "broadcast") state.reached++;
+    this.#sources.set(link.peerId!, { processId: link.processId, state });
+    this.#own.others.add(link.peerId!, this.#parts.highWater.own + 1);
   }
 
-  /** A follower is told what this peer vouches for, and a writer what it has done itself and whom it awaits. */
+  /** A follower is told what this peer vouches for, and a writer what it has done itself. Both learn whom it awaits. */
   forDigest(link: Link): SearchProgress | undefined {
     if (this.#own === undefined || (!link.beatsOut && link.hello?.role !== "writer")) return undefined;
     const { searches, others } = this.#own;
@@ -94,7 +125,7 @@ export class SearchReports {
     const { conflicts, authors } = link.beatsOut ? this.#vouch(done, searches, others) : done;
     const position = this.#parts.store.lastSequence();
     const root = this.#parts.tree.root();
-    const awaited = link.beatsOut ? [] : this.#namedTo(link, others);
+    const awaited = namedTo(link, link.beatsOut ? this.#withTheirs(this.#awaited(others)) : this.#awaited(others));
     return { position, root, conflicts: Math.min(conflicts, position), authors: Math.min(authors, position), awaited };
   }
 
@@ -113,14 +144,29 @@ export class SearchReports {
   /** Call when nothing is staged. */
   take(link: Link, progress: SearchProgress | undefined): void {
     const { tree, highWater } = this.#parts;
-    if (this.#own === undefined || progress === undefined || !equalBytes(progress.root, tree.root())) return;
+    if (this.#own === undefined || progress === undefined) return;
     const state = this.#state(link);
+    state.reached = progress.position;
+    if (link.beatsIn) state.awaitedUpstream = progress.awaited;
+    if (!equalBytes(progress.root, tree.root())) return;
     state.equal.add(progress.position, highWater.own);
     state.conflicts = state.equal.ours(progress.conflicts);
     state.authors = state.equal.ours(progress.authors);
-    state.awaited = progress.awaited;
+    state.awaited = link.beatsIn ? [] : progress.awaited;
     if (link.beatsIn) this.#advance(link, this.#own.searches);
     this.#release(this.#own.others);
+  }
+
+  status(now: number): ReplicaSearchMark {
+    if (this.#own === undefined) return { ageMs: undefined, awaited: [] };
+    const { searches, others } = this.#own;
+    const { links, store } = this.#parts;
+    const upstream = links.open().flatMap((link) => (link.beatsIn && this.#state(link).awaitedUpstream) || []);
+    const awaited = this.#withTheirs([...others.awaited.keys(), ...upstream]);
+    const searched = Math.max(searches.marks().conflicts, searches.ownThrough());
+    if (searched === Number.POSITIVE_INFINITY) return { ageMs: undefined, awaited };
+    const [next] = store.listArrivals(searched, 1);
+    return { ageMs: Math.max(0, Math.round(now - (next?.arrivedMs ?? now))), awaited };
   }
 
   /** Commits the marks, so that a crash after a confirmed demotion does not lose them. Call when nothing is staged. */
@@ -162,6 +208,7 @@ export class SearchReports {
     // No promotion can search rows that have expired.
     const expired = this.#parts.store.prunedThrough();
     others.release((id) => Math.max(expired, this.#searchedBy([id])));
+    for (const id of this.#sources.keys()) if (!others.awaited.has(id)) this.#sources.delete(id);
   }
 
   /** A copied database does not say who took its edits, so a linked writer is also awaited until its first report. */
@@ -170,24 +217,35 @@ export class SearchReports {
     return [...new Set([...others.awaited.keys(), ...unheard.map((link) => link.peerId!)])];
   }
 
-  #namedTo(link: Link, others: OtherWriters): PeerId[] {
-    const named = this.#awaited(others).filter((id) => id !== link.peerId);
-    return named.length > REPORTED_WRITERS_MAX ? [FURTHER_WRITERS] : named;
+  /** Guard 7. The alarm outlasts this peer's restarts, but knows only the positions that were reported. */
+  #isRolledBack({ peerId, processId, hello }: Link): boolean {
+    const source = this.#sources.get(peerId!);
+    const isShorter =
+      source !== undefined && source.processId !== processId && hello!.lastSequence < source.state.reached;
+    return isShorter || this.#parts.highWater.isRolledBack(peerId!);
+  }
+
+  /** These peers, those that they await, and so on. */
+  #withTheirs(peers: readonly PeerId[]): PeerId[] {
+    const needed = new Set(peers);
+    for (const id of needed)
+      for (const further of this.#statesOf(id).flatMap(({ awaited = [] }) => awaited)) needed.add(further);
+    return [...needed];
   }
 
   /** Guard 5. The position that these peers have searched, and those that they await. 0 if one has no link. */
   #searchedBy(peers: readonly PeerId[]): ArrivalSequence {
-    const needed = new Set(peers);
     let searched = Number.POSITIVE_INFINITY;
-    for (const id of needed) {
-      const links = this.#parts.links.open().filter(({ peerId }) => peerId === id);
-      if (links.length === 0) return 0;
-      for (const { conflicts = 0, awaited = [] } of links.map((link) => this.#state(link))) {
-        searched = Math.min(searched, conflicts);
-        for (const further of awaited) needed.add(further);
-      }
+    for (const id of this.#withTheirs(peers)) {
+      const states = this.#statesOf(id);
+      if (states.length === 0) return 0;
+      for (const { conflicts = 0 } of states) searched = Math.min(searched, conflicts);
     }
     return searched;
+  }
+
+  #statesOf(id: PeerId): LinkState[] {
+    return this.#parts.links.open().flatMap((link) => (link.peerId === id ? this.#state(link) : []));
   }
 
   #writers(): Link[] {
@@ -195,7 +253,7 @@ export class SearchReports {
   }
 
   #state(link: Link): LinkState {
-    const state = this.#links.get(link) ?? { equal: new EqualPositions() };
+    const state = this.#links.get(link) ?? { equal: new EqualPositions(), reached: link.hello?.lastSequence ?? 0 };
     this.#links.set(link, state);
     return state;
   }
@@ -203,6 +261,11 @@ export class SearchReports {
 
 function isBetweenWriters(link: Link): boolean {
   return link.own.role === "writer" && link.hello?.role === "writer";
+}
+
+function namedTo(link: Link, awaited: readonly PeerId[]): PeerId[] {
+  const named = awaited.filter((id) => id !== link.peerId);
+  return named.length > REPORTED_WRITERS_MAX ? [FURTHER_WRITERS] : named;
 }
 
 function isSame(one: SearchProgress, other: SearchProgress): boolean {

@@ -131,7 +131,7 @@ export class Replication {
       catalog.joinFence(staged, [broughtMark(entry.incarnation)]);
     if (changed) {
       link.progressAt = now;
-      this.#parts.searches.received(link);
+      this.#parts.searches.received(link, "broadcast");
     }
     if (!changed && !isOwed) return;
     const segments = usable.length === message.segments.length ? message.segments : usable;
@@ -156,7 +156,7 @@ export class Replication {
     }
     if (changed > 0) {
       link.progressAt = now;
-      this.#parts.searches.received(link);
+      this.#parts.searches.received(link, "repair");
     }
     merges.received(link, changed, received, now);
     return changed;

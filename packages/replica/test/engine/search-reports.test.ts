@@ -1,6 +1,8 @@
 /** How far a follower's search marks move, and where they stop. */
 import { describe, expect, it, vi } from "vitest";
 import * as Y from "yjs";
+import { MemoryStore } from "../../src/memory/memory-store.ts";
+import { FURTHER_WRITERS } from "../../src/searches/other-writers.ts";
 import { Cluster, Editor } from "./cluster.ts";
 
 /** Longer than two digests take. */
@@ -382,5 +384,106 @@ describe("with several writers", () => {
     scene.remove(earlier);
     scene.run(SETTLE_MS);
     expect(unsearchedOf(standby)).toEqual(["late"]);
+  });
+});
+
+const awaitedBy = (scene, peer) => peer.replica.searchMark(scene.now).awaited;
+
+describe("when an instance closes cleanly", () => {
+  function fleet(count) {
+    const scene = new Scene();
+    const writer = scene.writer();
+    const standby = scene.follower([writer]);
+    const instances = [];
+    while (instances.length < count) instances.push(scene.writer([writer, ...instances], { ephemeral: true }));
+    scene.run(SETTLE_MS);
+    return { scene, writer, standby, instances };
+  }
+
+  /** The others get its last messages and the end of the link in one batch. */
+  function close(scene, instance) {
+    scene.step(instance, { type: "closing", isNamed: false });
+    scene.remove(instance);
+    scene.run(SETTLE_MS);
+  }
+
+  it("[CNF370] its last report lets the marks go on", () => {
+    const { scene, standby, instances } = fleet(1);
+    scene.write(instances[0], "last", 10);
+    expect(unsearchedOf(standby)).toEqual(["last"]);
+    close(scene, instances[0]);
+    expect(unsearchedOf(standby)).toEqual([]);
+    expect(standby.replica.searchMark(scene.now)).toEqual({ ageMs: 0, awaited: [] });
+  });
+
+  it.each(["its search is unfinished", "the roots differ"])("[CNF370] [CNF371] it stays awaited if %s", (why) => {
+    const { scene, writer, standby, instances } = fleet(1);
+    const [instance] = instances;
+    const writtenAt = scene.now;
+    if (why === "its search is unfinished") instance.searches.stick();
+    scene.write(instance, "last", 10);
+    if (why === "the roots differ") {
+      scene.loses = ({ to }) => to === instance;
+      scene.write(writer, "elsewhere", 10);
+    }
+    close(scene, instance);
+    expect(unsearchedOf(standby)).toContain("last");
+    const awaited = [instance.replica.peerId];
+    expect(standby.replica.searchMark(scene.now)).toEqual({ ageMs: scene.now - writtenAt, awaited });
+    expect(writer.replica.searchMark(scene.now)).toEqual({ ageMs: undefined, awaited });
+  });
+
+  it("[CNF370] the instances that it awaited are awaited in its place", () => {
+    const { scene, writer, standby, instances } = fleet(2);
+    const [leaving, staying] = instances;
+    staying.searches.stick();
+    scene.write(staying, "other", 10);
+    scene.write(leaving, "last", 10);
+    close(scene, leaving);
+    expect(awaitedBy(scene, writer)).toEqual([staying.replica.peerId]);
+    expect(unsearchedOf(standby)).toEqual(["other", "last"]);
+    staying.searches.stuckAt = Infinity;
+    scene.run(SETTLE_MS);
+    expect(unsearchedOf(standby)).toEqual([]);
+  });
+});
+
+describe("when an awaited writer returns", () => {
+  /** The second writer dies `ms` after an edit that it has not searched. */
+  function outage(ms) {
+    const scene = new Scene();
+    const first = scene.writer();
+    const second = scene.writer([first]);
+    const standby = scene.follower([first]);
+    scene.run(SETTLE_MS);
+    second.searches.stick();
+    scene.write(second, "late", ms);
+    scene.remove(second);
+    scene.run(1_000);
+    return { scene, first, second, standby };
+  }
+
+  it("[CNF370] with its own disk, its report releases it", () => {
+    const { scene, first, second, standby } = outage(10);
+    scene.writer([first], { store: second.store });
+    scene.run(SETTLE_MS);
+    expect(unsearchedOf(standby)).toEqual([]);
+  });
+
+  it.each([
+    ["before it had reported its position", 10, false],
+    ["while the other writer has restarted", 2 * SETTLE_MS, true],
+  ])("[CNF370] from a snapshot, it stays awaited until the history has expired, also %s", (_, ms, restarts) => {
+    const { scene, first, second, standby } = outage(ms);
+    if (restarts) scene.remove(first);
+    const { store, url, searches } = first;
+    const writer = restarts ? scene.writer([], { store, url, searches }) : first;
+    scene.writer([writer], { store: new MemoryStore({ peerId: second.replica.peerId }) });
+    scene.run(SETTLE_MS);
+    expect(unsearchedOf(standby)).toEqual(["late"]);
+    expect(awaitedBy(scene, standby)).toEqual([FURTHER_WRITERS]);
+    vi.spyOn(store, "prunedThrough").mockReturnValue(endOf(writer));
+    scene.run(300);
+    expect(unsearchedOf(standby)).toEqual([]);
   });
 });

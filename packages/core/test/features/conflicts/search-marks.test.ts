@@ -354,3 +354,20 @@ it("[CNF37] an inherited search gets more time after each timeout, and nothing e
   const afterwards = await standby.conflicts();
   expect([afterwards.map(({ name }) => name), afterwards.unreadable]).toEqual([["board", "pump"], undefined]);
 });
+
+it("[CNF370] [CNF371] a follower's status names an awaited instance until that has closed cleanly", async () => {
+  const { writer, standby } = await pair();
+  const instance = await start({ name: "web-1", ephemeral: true, peers: [writer.url] });
+  await instance.ready();
+  stick(instance);
+  await clash(instance, "pump");
+  const markOf = (peer) => peer.status().searchMark;
+  await expect.poll(() => markOf(writer).awaitedWriters).toEqual([{ peerId: instance.peerId, name: "web-1" }]);
+  await expect.poll(() => markOf(standby).awaitedWriters).toMatchObject([{ peerId: instance.peerId }]);
+  await until(() => markOf(standby).ageMs > 0);
+  await settle(writer);
+  await until(() => rootsEqual([writer, instance]));
+  await instance.close();
+  await expect.poll(() => markOf(standby)).toEqual({ ageMs: 0, awaitedWriters: [] });
+  expect(await namesOf(standby)).toEqual(["pump"]);
+});
