@@ -14,6 +14,8 @@ import type { Access, AskingRequest, AuthorizeGrant, AuthorizeRefusal, Authorize
 import { AuthHost } from "./auth-host.ts";
 import type { AuthHostParts, AuthPolicy } from "./auth-host.ts";
 import { isBackendGrant } from "./backend-token.ts";
+import { GenuineCredentials } from "./genuine-credentials.ts";
+import type { Owner } from "./genuine-credentials.ts";
 import { reporterOf } from "./held-reports.ts";
 import { reasonToRefuse, refusesUser, refusingUser } from "./refused-users.ts";
 import type { GrantFilter, RevocationList, Subject } from "./revocation-list.ts";
@@ -45,6 +47,8 @@ export interface Refused {
   readonly reason: string;
   /** The caller is authenticated but lacks the right to this document. */
   readonly forbidden?: true;
+  /** Set if the credential is genuine, and so the refusal is no failure of the client's address. */
+  readonly owner?: Owner;
 }
 
 export interface AuthorizerOptions extends Omit<AuthPolicy, "revocations"> {
@@ -84,6 +88,7 @@ export class Authorizer {
   /** The FIFO queue of calls that wait for a free slot. */
   readonly #waiting = new Set<() => void>();
   readonly #errors: HookErrors;
+  readonly #credentials = new GenuineCredentials();
   #running = 0;
   #host: AuthHost | undefined;
   /** The latest call threw or timed out. */
@@ -125,10 +130,16 @@ export class Authorizer {
         await Promise.race([turn, late]);
       } else this.#running += 1;
       start = undefined;
-      const answer = readAnswer(await Promise.race([this.#options.authorize({ request, ...about, token }), late]));
+      const given = await Promise.race([this.#options.authorize({ request, ...about, token }), late]);
+      const answer = readAnswer(given);
       report(() => this.#answered());
-      const hidesHistory = answer.granted && answer.history === false;
-      return hidesHistory && this.#options.keepsDeleted === true ? HISTORY_UNAVOIDABLE : answer;
+      if (!answer.granted) {
+        if (answer.because === "failed") return answer;
+        return withOwner(answer, this.#credentials.refused(request, token, given, answer.because === "expired"));
+      }
+      this.#credentials.granted(request, token, answer.user);
+      if (answer.history !== false || this.#options.keepsDeleted !== true) return answer;
+      return withOwner(HISTORY_UNAVOIDABLE, this.#credentials.refused(request, token, given, false));
     } catch (error) {
       report(() => this.#failed(error, about.name, secretsOf(request, token)));
       return FAILED;
@@ -189,6 +200,11 @@ function readAnswer(answer: unknown): Grant | Refused {
   if (grant.until > now) return grant;
   const refused = expired(grant.until, now);
   return refusesUser(answer) ? refusingUser({ ...refused, reason: reasonToRefuse(answer) ?? refused.reason }) : refused;
+}
+
+function withOwner(refused: Refused, owner: Owner | undefined): Refused {
+  if (owner === undefined) return refused;
+  return refusesUser(refused) ? refusingUser({ ...refused, owner }) : { ...refused, owner };
 }
 
 /** Throws a TypeError for an invalid grant. The grant may have expired. */

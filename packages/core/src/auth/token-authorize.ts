@@ -10,6 +10,7 @@ import { QUOTE_LENGTH_MAX } from "./claim-policy.ts";
 import { issuedAtMs, timeProblem, userIn } from "./claims.ts";
 import { anyNameUnder } from "./document-rights.ts";
 import { forecastOf } from "./forecasts.ts";
+import { signedFor } from "./genuine-credentials.ts";
 import { IssuerSet } from "./issuer-set.ts";
 import type { IssuerSetOptions } from "./issuer-set.ts";
 import type { IssuerOptions } from "./issuers.ts";
@@ -66,15 +67,16 @@ export function authorizeByToken(options: TokenOptions): Authorize {
     const forecast = forecastOf(request);
     if (forecast !== undefined) forecast.willExtend = (await endOf(verified, graceMs, forecast.until)) > forecast.until;
     const access = issuer.policy.accessTo(name ?? (prefix === undefined ? undefined : anyNameUnder(prefix)), claims);
-    if (access === undefined) return refuseName(verified, describeScope(name, prefix), until > clock());
+    if (access === undefined)
+      return signedFor(user, refuseName(verified, describeScope(name, prefix), until > clock()));
     const managesAll = (under: string): boolean =>
       issuer.policy.accessTo(under === "" ? undefined : anyNameUnder(under), claims) === "manage";
     if (access === "manage" && isRevoking(request)) noteManaged(request, name ?? prefix ?? "", managesAll);
     const credential = { user, issuedAtMs: issuedAtMs(claims), managesAll: access === "manage" && managesAll("") };
     const revokedAt = hostOf(request)?.revokedAt(request, credential, subjectOf({ name, prefix }));
-    if (revokedAt === undefined) return { user, access, until, ...restrictionsOf(claims) };
+    if (revokedAt === undefined) return signedFor(user, { user, access, until, ...restrictionsOf(claims) });
     // A revoked token counts as expired, so that a user who still has the right returns with a new one.
-    const revoked = { user, access, until: Math.min(until, revokedAt, Date.now()) };
+    const revoked = signedFor(user, { user, access, until: Math.min(until, revokedAt, Date.now()) });
     if (credential.issuedAtMs !== undefined || until <= clock()) return refusingUser(revoked);
     hostOf(request)?.warnOfUndatedToken(user);
     return refusingUser(revoked, UNDATED_TOKEN);

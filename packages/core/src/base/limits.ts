@@ -32,10 +32,15 @@ export const VERIFIED_TOKEN_IDLE_MS = 600_000;
 
 /**
  * Rate limit on failed authentications per address and minute. Beyond it, that address gets HTTP 429 without a token
- * check. Higher: guessing and flooding cost the peer more. Lower: many tabs with an expired token can lock out other
- * users behind the same address.
+ * check. The refusals of a genuine token count for its user instead, with the same limit. Higher: guessing and flooding
+ * cost the peer more.
  */
 export const SIGN_IN_FAILURES_MAX = 600;
+/**
+ * Credentials that a peer remembers having granted, at about 200 bytes each. Lower: the refusal of a token that has not
+ * been used for a while counts for its address, unless the peer verifies its signature.
+ */
+export const GRANTED_CREDENTIALS_MAX = 20_000;
 
 /** Default per-user limits: concurrent sessions, and documents created per hour. */
 export const USER_SESSIONS_MAX = 1_000;

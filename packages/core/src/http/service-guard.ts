@@ -3,7 +3,7 @@
  * program's server. The same `authorize` hook decides as for WebSocket sessions.
  */
 import type { Authentication } from "../sessions/authentication.ts";
-import { TOO_MANY_ATTEMPTS } from "../auth/failed-attempts.ts";
+import { TOO_MANY_ATTEMPTS, TOO_MANY_REFUSALS } from "../auth/failed-attempts.ts";
 import type { Visitor } from "../auth/admission.ts";
 import type { Grant } from "../auth/authorize.ts";
 import { mayUseCookies } from "../auth/origins.ts";
@@ -61,8 +61,10 @@ export class ServiceGuard implements Guard {
       void grants.ask(source, subjectOf(demand.scope), (answer) => {
         if (answer.granted)
           return resolve([answer, isForItem ? undefined : new RequestGrant(grants, source, demand, answer)]);
-        if (!isForItem) attempts.refused(answer, client);
-        reject(errorFor(answer, source));
+        if (isForItem) return reject(errorFor(answer, source));
+        const isOverLimit = attempts.isOverUserLimit(answer);
+        attempts.refused(answer, client);
+        reject(isOverLimit ? new HttpError(429, TOO_MANY_REFUSALS, RETRY_LATER) : errorFor(answer, source));
       });
     });
     if (method !== "GET" && method !== "HEAD" && !demand.isRead && includes(grant.access, demand.right)) {
