@@ -11,7 +11,7 @@ import { notFromPeer } from "./net/requester.ts";
 import type { RequestError } from "./net/requester.ts";
 import type { Token } from "./net/token.ts";
 import type { UserStorage } from "./storage/user-storage.ts";
-import { PAUSE_MS, POLL_MS, RESPONSE_MS, SHORT_POLL_MS_MAX } from "./wire/limits.ts";
+import { LIST_PAGE_NAMES, PAUSE_MS, POLL_MS, RESPONSE_MS, SHORT_POLL_MS_MAX } from "./wire/limits.ts";
 
 /** Repeats after which the cursor counts as lost. Among 8 peers, one request in 200 needs more. */
 const REPEATS_MAX = 40;
@@ -107,7 +107,7 @@ export class LiveList extends Store<ListState> implements DocumentList {
     const documents = new Map<string, ListedDocument>();
     let page: Page | undefined;
     do {
-      const query = page ? { after: page.next } : {};
+      const query = page ? { after: page.next, limit: LIST_PAGE_NAMES } : {};
       // Another peer may lack changes from before the cursor. Peers up to release 0.10.0 refuse the parameter.
       [page] = await this.#get<Page>("documents", { ...query, cursor: lines[0]!.cursor }).catch(
         (error: RequestError) => {

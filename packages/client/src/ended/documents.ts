@@ -4,7 +4,7 @@ import type { OpenDocument } from "../document/document.ts";
 import type { ClientInternals } from "../document/internals.ts";
 import { inspectCopies } from "../document/offline-copy.ts";
 import type { Copy, CopySource } from "./check.ts";
-import { CHECK_ANSWER_MS, CHECK_REFUSALS_MAX } from "./limits.ts";
+import { CHECK_REFUSALS_MAX } from "./limits.ts";
 
 export class StoredDocuments implements CopySource {
   /** The documents that it has opened. */
@@ -39,7 +39,7 @@ export class StoredDocuments implements CopySource {
     return copies;
   }
 
-  /** Resolves when a peer has taken or rejected the document. Rejects if none answers. */
+  /** Resolves when a peer has taken or rejected the document. Rejects when the document has found all peers silent. */
   #open(name: string): Promise<string> | undefined {
     if (this.#client.find(name)) return undefined;
     const document = this.#client.open(name) as OpenDocument;
@@ -49,13 +49,11 @@ export class StoredDocuments implements CopySource {
     return new Promise((resolve, reject) => {
       const end = (): void => {
         const { connection, error } = document.state;
-        clearTimeout(timer);
         unsubscribe();
         document.close();
         if (["connected", "refused", "deleted"].includes(connection)) resolve(connection);
         else reject(error ?? new Error("no peer answered"));
       };
-      const timer = setTimeout(end, CHECK_ANSWER_MS);
       const unsubscribe = document.subscribe(({ connection }) => connection === "connecting" || end());
     });
   }

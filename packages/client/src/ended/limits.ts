@@ -13,5 +13,5 @@ export const CHECK_REQUESTS_MAX = 200;
 /** Refusals that end a round for one prefix, and for all. A peer counts each as a failed authentication. */
 export const PREFIX_REFUSALS_MAX = 2;
 export const CHECK_REFUSALS_MAX = 6;
-/** How long a peer may take to answer a request of the check, or to reject a document that is opened for it. */
+/** How long a peer may take to answer a request of the check. */
 export const CHECK_ANSWER_MS = 30_000;

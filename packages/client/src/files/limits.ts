@@ -30,8 +30,9 @@ export const SMALL_FILE_BYTES = 64 * 1024;
 export const PART_BYTES = 128 * 1024;
 export const PART_BYTES_MIN = 16 * 1024;
 export const PART_BYTES_MAX = 8 * 1024 * 1024;
-/** How long a part should take. */
+/** How long a part should take, and how long it may take while its peer passes readiness checks. */
 export const PART_MS = 3_000;
+export const PART_MS_MAX = 50_000;
 /** Parts grow to at most this fraction of their file, because a browser or proxy may waste one when the line drops. */
 export const PART_SHARE_MAX = 0.05;
 
@@ -54,7 +55,5 @@ export const READ_TRIES = 3;
 
 /** How long a peer may take to begin its answer, or to send the next part of a download. */
 export const ANSWER_MS = 10_000;
-/** An upload in one request gets this much more time for each KiB, because a page cannot see its progress. */
-export const UPLOAD_MS_PER_KIB = 250;
 /** How long a file on the device waits for a peer to confirm that it still exists and that the user may read it. */
 export const CONFIRM_MS = 1_000;

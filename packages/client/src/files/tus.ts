@@ -3,6 +3,7 @@
  * only a few seconds. That reveals a silent line, and passes proxies' limits on size and time.
  */
 import { clientError } from "../base/store.ts";
+import { connectionFreed } from "../net/connection-reuse.ts";
 import { notFromPeer } from "../net/requester.ts";
 import type { Answer, Call, RequestError, Requester } from "../net/requester.ts";
 import { toBase64 } from "../wire/base64.ts";
@@ -10,7 +11,7 @@ import { STATUS_MISDIRECTED } from "../wire/codes.ts";
 import { MISDIRECTED_MAX } from "../wire/limits.ts";
 import { bytesOf } from "./bytes.ts";
 import type { FileData } from "./bytes.ts";
-import { ANSWER_MS, PART_BYTES, PART_BYTES_MAX, PART_BYTES_MIN, PART_MS, PART_SHARE_MAX } from "./limits.ts";
+import { PART_BYTES, PART_BYTES_MAX, PART_BYTES_MIN, PART_MS, PART_MS_MAX, PART_SHARE_MAX } from "./limits.ts";
 import { pathOf } from "./requests.ts";
 import type { FileRequests } from "./requests.ts";
 import type { UnfinishedUpload, UnsentFile } from "./store.ts";
@@ -82,9 +83,11 @@ export class TusSender {
     offset: number,
     body: Uint8Array<ArrayBuffer>,
   ): Promise<Answer> {
+    await connectionFreed();
     const startedAt = performance.now();
     const headers = { ...TUS, "content-type": "application/offset+octet-stream", "upload-offset": String(offset) };
-    const answer = await sendTo(requester, unfinished, { method: "PATCH", headers, body, waitMs: ANSWER_MS });
+    const call = { method: "PATCH", headers, body, waitMs: PART_MS, uploadMsMax: PART_MS_MAX };
+    const answer = await sendTo(requester, unfinished, call);
     const fitting = (body.byteLength * PART_MS) / (performance.now() - startedAt + 1);
     this.#partBytesMax = Math.min(this.#partBytesMax * RECOVERY, PART_BYTES_MAX);
     this.#partBytes = Math.max(PART_BYTES_MIN, Math.min(fitting, 2 * this.#partBytes, this.#partBytesMax));

@@ -7,7 +7,7 @@ import type { Answer, RequestError, Requester } from "../net/requester.ts";
 import { fromBase64 } from "../wire/base64.ts";
 import { bytesOf } from "./bytes.ts";
 import type { FileData } from "./bytes.ts";
-import { SMALL_FILE_BYTES, UPLOAD_MS_PER_KIB } from "./limits.ts";
+import { SMALL_FILE_BYTES } from "./limits.ts";
 import { isRefusal, needsLogin, pathOf, receiptOf } from "./requests.ts";
 import type { FileRequests } from "./requests.ts";
 import type { Content, UnsentFile } from "./store.ts";
@@ -155,7 +155,6 @@ export class Uploader {
       headers: { "content-type": blob.type || "application/octet-stream" },
       // Some browsers send an empty body in place of a Blob from their storage.
       body: await bytesOf(blob),
-      waitMs: (blob.size / 1024) * UPLOAD_MS_PER_KIB,
     };
     const answer = await this.#requests.transfer(requester, "upload", () =>
       requester.send(pathOf("files", file.name), call),

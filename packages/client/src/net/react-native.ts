@@ -4,6 +4,6 @@ export function isReactNative(): boolean {
 }
 
 /** A request with these headers that bypasses the HTTP cache. React Native would turn `cache` into a query parameter. */
-export function uncached(headers: Record<string, string> = {}): RequestInit {
+export function uncached(headers: Record<string, string> = {}): Pick<RequestInit, "cache" | "headers"> {
   return isReactNative() ? { headers: { ...headers, "cache-control": "no-store" } } : { headers, cache: "no-store" };
 }

@@ -6,14 +6,15 @@
  *
  * 1. Only JSON with `error` is a peer's refusal. Any other failure, such as a proxy's page, is an outage. The exceptions
  *    are a 413, which a proxy would give again, and the application's own check of the login: a 401, or a 403 that is no page.
- * 2. Only the time spent waiting for the peer counts, so a long transfer or a busy page causes no timeout.
+ * 2. Only the time spent waiting for the peer counts, so a long transfer or a busy page causes no timeout. Where `fetch`
+ *    shows no progress, readiness checks tell a slow line from a dead one.
  * 3. An expired token is a refusal only once the token function has had some seconds to give a new one. A login library
- *    may count the lifetime from later than the peer does.
+ *    may count the lifetime from later than the peer does. Meanwhile the same token is not sent again.
  */
 import type { ClientError } from "../base/api.ts";
 import { abortWith } from "../base/signals.ts";
 import { clientError, corsHint } from "../base/store.ts";
-import { EXPIRED_REPEATS } from "../wire/limits.ts";
+import { BUFFERED_TIMEOUTS_MAX, EXPIRED_REPEATS, UPLOAD_MS_PER_BYTE } from "../wire/limits.ts";
 import type { Peers } from "./peers.ts";
 import { checkReady, watchSilence } from "./silence.ts";
 import { Tokens } from "./token.ts";
@@ -21,8 +22,11 @@ import type { Token } from "./token.ts";
 
 export interface Call extends RequestInit {
   readonly query?: object;
-  /** How much longer the answer may take to begin, because the peer holds the request or must receive its body. */
+  /** How much longer the answer may take to begin, because the peer holds the request. */
   readonly waitMs?: number;
+  readonly body?: string | Uint8Array<ArrayBuffer>;
+  /** How long the body may take to reach a live peer, if the caller can go on with a smaller one. */
+  readonly uploadMsMax?: number;
   /** The answer may take long to arrive in full. After a timeout, that is assumed of any answer. */
   readonly isLarge?: boolean;
 }
@@ -105,24 +109,37 @@ export class Requester {
 
   /** Resolves when a successful answer begins. `path` has no leading slash. Errors: a {@link RequestError}. */
   async send(path: string, call: Call = {}): Promise<Answer> {
-    for (let repeats = 0; ; repeats++) {
-      try {
-        const answer = await this.#sendOnce(path, call, repeats > 0);
-        this.#staysExpired = false;
-        return answer;
-      } catch (error) {
-        if (!(error as RequestError).reply?.expired || !this.#token.canRenew || this.#isCheck) throw error;
-        this.#staysExpired ||= repeats === EXPIRED_REPEATS;
-        if (this.#staysExpired) throw error;
-        await this.#token.pause();
-        // The token function must not be called for a request that nothing waits for.
-        if ([...this.#closed, call.signal].some((canceller) => canceller?.aborted))
-          throw clientError("unavailable", `${this.url}/${path}: cancelled`, error);
+    let refusal: RequestError | undefined;
+    let refusedToken: string | undefined;
+    for (let pauses = 0; ;) {
+      const isFirst = !refusal;
+      const token = await this.#token.lease();
+      this.#staysExpired ||= pauses === EXPIRED_REPEATS;
+      const mayWait = this.#token.canRenew && !this.#isCheck && !this.#staysExpired;
+      // The application may have prolonged the token without changing it, so the wait ends with a request in any case.
+      if (!refusal?.reply?.expired || token.value !== refusedToken || !mayWait) {
+        try {
+          const answer = await this.#sendOnce(path, call, token.value);
+          this.#staysExpired = false;
+          return answer;
+        } catch (error) {
+          refusal = error as RequestError;
+          refusedToken = token.value;
+          if (!DENIED.includes(refusal.status!)) throw error;
+        }
       }
+      if (token.rejected() && isFirst) continue;
+      if (!refusal.reply?.expired || !mayWait) throw refusal;
+      await this.#token.pause();
+      pauses++;
+      // The token function must not be called for a request that nothing waits for.
+      if ([...this.#closed, call.signal].some((canceller) => canceller?.aborted))
+        throw clientError("unavailable", `${this.url}/${path}: cancelled`, refusal);
     }
   }
 
-  async #sendOnce(path: string, { query, waitMs = 0, isLarge, ...init }: Call, isRepeat: boolean): Promise<Answer> {
+  async #sendOnce(path: string, call: Call, token: string | undefined): Promise<Answer> {
+    const { query, waitMs = 0, isLarge, uploadMsMax = Infinity, ...init } = call;
     const url = `${this.url}/${path}`;
     const base = `http${this.url.slice(2)}`;
     const { peer } = this;
@@ -130,9 +147,14 @@ export class Requester {
     const { signal } = abort;
     const cancellers = [...this.#closed, init.signal];
     const silenceMs = this.#silenceMs * (1 + Math.floor(this.timeouts / this.#peers.urls.length));
-    const confirm = this.isBuffered && (isLarge || this.timeouts) ? () => checkReady(base, signal) : undefined;
-    const inTime = async <Result>(wait: () => Promise<Result>, extraMs = 0): Promise<Result> => {
-      const stopWatching = watchSilence(silenceMs + extraMs, () => abort.abort(new Error("timeout")), confirm);
+    const isAnswerHidden = this.isBuffered && (isLarge || this.timeouts);
+    const check = (): Promise<void> => checkReady(base, signal);
+    const inTime = async <Result>(wait: () => Promise<Result>, heldMs = 0, uploadMs = 0): Promise<Result> => {
+      const timeoutMs = silenceMs + heldMs;
+      const extraMs = uploadMs + (isAnswerHidden ? timeoutMs * BUFFERED_TIMEOUTS_MAX : 0);
+      // A small body needs no checks. One of them gets most of the time, because it may need a new connection.
+      const hidden = extraMs > silenceMs ? { extraMs, check, checkAfterMs: heldMs + silenceMs / 4 } : undefined;
+      const stopWatching = watchSilence(timeoutMs, () => abort.abort(new Error("timeout")), hidden);
       // Only for each wait, because a caller need not read the body, and nothing else marks the end of the request.
       const release = abortWith(abort, ...cancellers);
       try {
@@ -149,15 +171,13 @@ export class Requester {
         stopWatching();
       }
     };
-    const fetchWith = (token: string | undefined): Promise<Response> => {
-      const params = new URLSearchParams(query as never);
-      const headers = new Headers(init.headers);
-      // Proxies log URLs, so the token goes there only if a header cannot hold its characters.
-      if (token && /[^ -~]/.test(token.trim())) params.set("token", token);
-      else if (token) headers.set("authorization", `Bearer ${token.trim()}`);
-      return inTime(() => fetchAsUser(`${base}/${path}?${String(params)}`, { ...init, headers, signal }), waitMs);
-    };
-    const response = await this.withToken(DENIED, fetchWith, () => isRepeat);
+    const params = new URLSearchParams(query as never);
+    const sent = { ...init, headers: new Headers(init.headers), signal };
+    // Proxies log URLs, so the token goes there only if a header cannot hold its characters.
+    if (token && /[^ -~]/.test(token.trim())) params.set("token", token);
+    else if (token) sent.headers.set("authorization", `Bearer ${token.trim()}`);
+    const uploadMs = Math.min((init.body?.length ?? 0) * UPLOAD_MS_PER_BYTE, uploadMsMax);
+    const response = await inTime(() => fetchAsUser(`${base}/${path}?${String(params)}`, sent), waitMs, uploadMs);
     const { status, headers, body } = response;
     this.#peers.isBuffered = body === undefined;
     if (status >= 400) {
@@ -202,26 +222,11 @@ export class Requester {
     return this.#parse(text) as Body;
   }
 
-  /** Repeats a request with a new token if an old one gets such a status. Errors: token. */
-  async withToken(
-    rejections: number[],
-    send: (token: string | undefined) => Promise<Response>,
-    isFinal?: (response: Response) => boolean,
-  ): Promise<Response> {
-    for (let isRepeat = false; ; isRepeat = true) {
-      const token = await this.#token.lease();
-      const response = await send(token.value);
-      if (!rejections.includes(response.status) || !token.rejected() || isRepeat || isFinal?.(response))
-        return response;
-      response.body?.cancel().catch(() => {});
-    }
-  }
-
-  /** For a single task: selects each peer in turn, and yields whether it is the last one. Errors: config. */
-  *eachPeer(): Generator<boolean> {
+  /** For a single task: selects each peer in turn. Errors: config. */
+  *eachPeer(): Generator<void> {
     const { urls, error } = this.#peers;
     if (error) throw error;
-    for (let left = urls.length; left--; this.peer = (this.peer + 1) % urls.length) yield !left;
+    for (let left = urls.length; left--; this.peer = (this.peer + 1) % urls.length) yield;
   }
 
   /** Tries a read at another peer. A refusal there does not discard the token. */

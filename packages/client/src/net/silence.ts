@@ -1,23 +1,33 @@
-/** Tells a silent peer from a slow answer. */
-import { BUFFERED_CHECKS_MAX } from "../wire/limits.ts";
+/** Tells a silent peer from a slow transfer. */
+
+/** A transfer of which `fetch` shows no progress: a request's body, or an answer without streams. */
+export interface HiddenTransfer {
+  /** How much longer than the timeout it may take. */
+  readonly extraMs: number;
+  /** Resolves if the line and the peer are alive. It is called after `checkAfterMs`. */
+  readonly check: () => Promise<void>;
+  readonly checkAfterMs: number;
+}
 
 /**
- * Calls `timedOut` after `timeoutMs`, unless the returned function is called first. A `fetch` without streams shows
- * nothing before its last byte. For it, `confirm` is called halfway, and the time begins again whenever that resolves.
+ * Calls `timedOut` after `timeoutMs`, unless the returned function is called first. During a hidden transfer, the time
+ * begins again whenever a check succeeds.
  */
-export function watchSilence(timeoutMs: number, timedOut: () => void, confirm?: () => Promise<void>): () => void {
+export function watchSilence(timeoutMs: number, timedOut: () => void, hidden?: HiddenTransfer): () => void {
+  // The peer may be well while this request's connection is dead, so the checks cannot extend the time forever.
+  const limit = setTimeout(timedOut, timeoutMs + (hidden?.extraMs ?? 0));
   let timers: ReturnType<typeof setTimeout>[] = [];
-  const stop = (): void => timers.splice(0).forEach((timer) => clearTimeout(timer));
-  const start = (checksLeft: number): void => {
-    stop();
-    timers = [setTimeout(timedOut, timeoutMs)];
-    // The peer may be well while this request's connection is dead, so the checks are limited.
-    if (!confirm || !checksLeft) return;
-    const restart = (): unknown => timers.length && start(checksLeft - 1);
-    timers.push(setTimeout(() => confirm().then(restart, () => {}), timeoutMs / 2));
+  const clear = (): void => timers.splice(0).forEach((timer) => clearTimeout(timer));
+  const start = ({ check, checkAfterMs }: HiddenTransfer): void => {
+    clear();
+    const restart = (): unknown => timers.length && start(hidden!);
+    timers = [setTimeout(timedOut, timeoutMs), setTimeout(() => check().then(restart, () => {}), checkAfterMs)];
   };
-  start(BUFFERED_CHECKS_MAX);
-  return stop;
+  if (hidden) start(hidden);
+  return () => {
+    clearTimeout(limit);
+    clear();
+  };
 }
 
 /** Rejects unless the peer at this HTTP URL is running. */

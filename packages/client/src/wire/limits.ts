@@ -43,10 +43,15 @@ export const WITHDRAW_MS = 1_000;
 /** A batch of frames is written once it has this size. It then stays below the peer's limit for unauthenticated data. */
 export const BATCH_BYTES = 24_576;
 
+// Requests
+
+/** The time that each byte of a request's body may take while its peer passes readiness checks: 500 bytes a second. */
+export const UPLOAD_MS_PER_BYTE = 2;
+
 // A fetch without streams
 
-/** How often a large answer gets another half of its timeout, because its peer has passed a readiness check. */
-export const BUFFERED_CHECKS_MAX = 48;
+/** How many further timeouts a large answer may take while its peer passes readiness checks. */
+export const BUFFERED_TIMEOUTS_MAX = 24;
 /** Size of the ranges in which a file is downloaded. */
 export const BUFFERED_RANGE_BYTES = 524_288;
 
@@ -91,7 +96,7 @@ export const RENAME_TRIES = 3;
 export const TOKEN_TIMEOUT_MS = 10_000;
 /** How long it may take before the last token of the same scope is used. */
 export const TOKEN_FALLBACK_MS = 3_000;
-/** How often a request is repeated while its token has expired, and the pause before each repeat. */
+/** How often a request whose token has expired asks for a new one, and the pause before each time. */
 export const EXPIRED_REPEATS = 5;
 export const EXPIRED_PAUSE_MS = 1_000;
 /** The prefixes, and the documents, whose last token a client remembers. */
@@ -136,6 +141,8 @@ export const LOGOUT_STALE_MS = 60_000;
 export const POLL_MS = 10_000;
 /** How long a response may take beyond that. It grows by the same amount whenever all peers have timed out. */
 export const RESPONSE_MS = 3_000;
+/** Names in each page of a list after the first, which has the peer's default size. Lower: more round trips. */
+export const LIST_PAGE_NAMES = 2_000;
 /** Pause between polls, so that typing does not cause a request per keystroke. */
 export const PAUSE_MS = 200;
 /** The checkpoints that a device stores for learning which records have ended, and the fewest names that get one. */

@@ -32,6 +32,13 @@ async function listBehind(pick) {
   return { loads, connections, names: () => list.state.documents.map(({ name }) => name) };
 }
 
+it("[WEB351] a long list takes few requests", async () => {
+  const peer = await startPeer({ authorize });
+  await peer.writeRecords(Array.from({ length: 450 }, (_, index) => ({ name: `notes/${index}`, value: {} })));
+  const { loads, names } = await listBehind(() => peer);
+  expect([names().length, loads.length]).toEqual([450, 2]);
+});
+
 it.each([undefined, { notes: {} }])(
   "[WEB190] it stays connected, and loads the names once (spaces: %o)",
   async (spaces) => {

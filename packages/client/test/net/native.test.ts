@@ -6,7 +6,7 @@ import { collection } from "../../src/collection.ts";
 import { fileUrl } from "../../src/files.ts";
 import { Poller } from "../../src/net/long-poll.ts";
 import { Requester } from "../../src/net/requester.ts";
-import { BUFFERED_CHECKS_MAX, BUFFERED_RANGE_BYTES } from "../../src/wire/limits.ts";
+import { BUFFERED_RANGE_BYTES, BUFFERED_TIMEOUTS_MAX } from "../../src/wire/limits.ts";
 import { startClient } from "../clients.ts";
 import { authorize, intercept, put } from "../collection/collections.ts";
 
@@ -55,7 +55,7 @@ it("[WEB134] two polls are held, documents never wait, and one timeout starts al
 });
 
 it.for([
-  ["a large answer of a live peer", true, true, 1_000 + 500 * BUFFERED_CHECKS_MAX],
+  ["a large answer of a live peer", true, true, 1_000 + 1_000 * BUFFERED_TIMEOUTS_MAX],
   ["a large answer of a frozen peer", true, false, 1_000],
   ["a small answer", false, true, 1_000],
 ])("[WEB135] the timeout of %s", async ([, isLarge, isLive, expectedMs]) => {
