@@ -2,11 +2,12 @@
 import { clientError } from "../base/store.ts";
 import type { ClientInternals } from "../document/internals.ts";
 import { LastingRequester } from "../net/lasting-requester.ts";
-import type { Call, RequestError } from "../net/requester.ts";
+import type { Answer, Call, RequestError } from "../net/requester.ts";
 import type { Token } from "../net/token.ts";
 import { overlap, watchForgotten } from "../storage/forgotten.ts";
 import type { Forgotten } from "../storage/forgotten.ts";
-import { SILENCE_MS, UPLOAD_BYTES_PER_MS } from "../wire/collection-limits.ts";
+import { SILENCE_MS } from "../wire/collection-limits.ts";
+import { PartSender } from "./body-parts.ts";
 
 export type { Setback } from "../net/lasting-requester.ts";
 export type { RequestError } from "../net/requester.ts";
@@ -19,6 +20,7 @@ export class Requests extends LastingRequester {
   readonly #closed: AbortController;
   readonly #forgotten: Forgotten;
   readonly #sleepers = new Set<() => void>();
+  readonly #parts = new PartSender(this, (path, call) => super.send(path, call));
   /** The index of a peer that runs 0.4.0. */
   #oldPeer: number | undefined;
 
@@ -33,6 +35,10 @@ export class Requests extends LastingRequester {
 
   get isClosed(): boolean {
     return this.#closed.signal.aborted;
+  }
+
+  override send(path: string, call: Call = {}): Promise<Answer> {
+    return this.#parts.send(path, call);
   }
 
   /** Whether to use the protocol's extensions. A peer that names its cluster takes them. */
@@ -120,5 +126,5 @@ function whyUnsupported(url: string, { reply, message }: RequestError): string {
 function postOf(query: object, content: object, waitMs: number): Call {
   const body = JSON.stringify(content);
   const headers = { "content-type": "application/json" };
-  return { method: "POST", query, headers, body, waitMs: waitMs + body.length / UPLOAD_BYTES_PER_MS };
+  return { method: "POST", query, headers, body, waitMs };
 }

@@ -94,8 +94,13 @@ export const RECORD_INLINE_BYTES_MAX = 65_536;
 export const FOLLOWED_EDITS_MAX = 500;
 /** How long a peer may be silent beyond the time that it may wait. It grows by this whenever all peers time out. */
 export const SILENCE_MS = 5_000;
-/** The slowest upload that is not mistaken for silence. */
-export const UPLOAD_BYTES_PER_MS = 16;
+/** A larger request body is sent in parts: the size of the first one, the smallest and the largest. */
+export const BODY_PART_BYTES = 65_536;
+export const BODY_PART_BYTES_MIN = 16_384;
+export const BODY_PART_BYTES_MAX = 524_288;
+/** How long such a part should take, and how long it may take while its peer passes readiness checks. */
+export const BODY_PART_MS = 4_000;
+export const BODY_PART_MS_MAX = 20_000;
 /** How long a write waits for the offline store to note that it is being sent. */
 export const ATTEMPT_NOTE_MS = 1_000;
 /** Time between attempts to send a refused write. Each attempt sends one record, and its success releases the others. */

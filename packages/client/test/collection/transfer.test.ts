@@ -119,10 +119,13 @@ describe("large records", () => {
     await second.rename("pumps/renamed", "pumps/new");
     await put(second, "pumps/removed", { checks: null });
     const withBase = new Set();
-    intercept((url, body, send) => {
-      if (url.includes("/changes")) return Promise.reject(new TypeError("unreachable"));
-      for (const { name, base } of JSON.parse(body).writes) if (base) withBase.add(name);
-      return send();
+    let text = "";
+    intercept(async (url, body, send) => {
+      if (url.includes("/changes")) throw new TypeError("unreachable");
+      text = (url.includes("upload=") ? text : "") + Buffer.from(body).toString();
+      const response = await send();
+      if (response.status !== 202) for (const { name, base } of JSON.parse(text).writes) if (base) withBase.add(name);
+      return response;
     });
     for (const name of names) await pumps.patch(name, { checks: { seal: "failed" } });
     far.mode = "up";
@@ -137,8 +140,8 @@ describe("large records", () => {
     const peer = await startPeer({ authorize });
     await put(peer, "pumps/1", LARGE);
     const { pumps, reconnect } = await goOffline(peer);
-    intercept(async (_url, body, send) => {
-      if (/"(cluster|known|clients|announce|wanted|conflicts)":/.test(body))
+    intercept(async (url, body, send) => {
+      if (url.includes("length=") || /"(cluster|known|clients|announce|wanted|conflicts)":/.test(body))
         return Response.json({ error: "Unrecognized key" }, { status: 400 });
       return new Response((await (await send()).text()).replaceAll(/,"cluster":"[^"]*"/g, ""));
     });

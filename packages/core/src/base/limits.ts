@@ -42,6 +42,9 @@ export const SIGN_IN_FAILURES_MAX = 600;
  */
 export const GRANTED_CREDENTIALS_MAX = 20_000;
 
+/** How long a peer keeps the parts of a request body while no further byte of it arrives. */
+export const BODY_PARTS_IDLE_MS = 120_000;
+
 /** Default per-user limits: concurrent sessions, and documents created per hour. */
 export const USER_SESSIONS_MAX = 1_000;
 export const USER_DOCUMENTS_MAX = 10_000;

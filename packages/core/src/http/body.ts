@@ -8,8 +8,11 @@ import { JSON_VALUES_MAX, REQUEST_PROGRESS_BYTES } from "../base/limits.ts";
 import { unlessAborted } from "../base/concurrency/unless-aborted.ts";
 import { UPLOAD_SMALL_BYTES, uploads } from "../base/memory/upload-budget.ts";
 import type { UploadRefusal } from "../base/memory/upload-budget.ts";
-import { HttpError } from "./error-reply.ts";
+import { bodyFor } from "./body-parts.ts";
+import type { Part } from "./body-parts.ts";
+import { HttpError, jsonReply } from "./error-reply.ts";
 import type { HttpRequest } from "./guard.ts";
+import { Reply } from "./reply.ts";
 import type { BodySpec, RawBody, StreamedBody, Streaming } from "./route.ts";
 
 /** A body counts against `user`'s share of the upload budget until `handled` settles. */
@@ -23,6 +26,11 @@ export interface Sender {
   readonly progressed?: HttpRequest["progressed"];
 }
 
+export interface ReceivedPart extends Part {
+  /** The status of the response to its request. */
+  readonly status: Promise<number>;
+}
+
 const [QUOTE, BACKSLASH, COMMA, BRACKET, BRACE] = Buffer.from('"\\,[{');
 /** The largest body that is searched for options on a route that takes no body. */
 const IGNORED_BYTES_MAX = 4_096;
@@ -30,13 +38,17 @@ const LONG_NUMBER = /[\s:,[-]\d{16}/;
 const UTF8 = new TextDecoder();
 const AHEAD = "Mount the peer's handler ahead of middleware that reads bodies, such as express.json().";
 
-/** `received` gets the size of the body before it is parsed, so that invalid bodies also count against quotas. */
+/**
+ * `received` gets the size of the body before it is parsed, so that invalid bodies also count against quotas. Resolves to
+ * a {@link Reply} if the request has a `part` that does not complete its body.
+ */
 export async function readBody(
   request: HttpRequest,
   spec: BodySpec<unknown> | undefined,
   signal: AbortSignal,
   received: (bytes: number) => void,
   sender: Sender,
+  part?: ReceivedPart,
 ): Promise<unknown> {
   if (spec === undefined) return undefined;
   // A consumed body would look empty, and a PUT would then empty the document.
@@ -73,8 +85,10 @@ export async function readBody(
     schema === undefined
       ? new YarrowError("YARROW_UPDATE_TOO_LARGE", `the body is larger than the limit of ${bytesMax} bytes`)
       : new HttpError(413, `the body is larger than this route's limit of ${bytesMax} bytes`);
-  const bytes = await readBytes(request, { bytesMax, tooLarge, sender, signal });
-  received(bytes.length);
+  const reading = { bytesMax, tooLarge, sender, signal };
+  const bytes = part ? await readPart(request, part, reading, received) : await readBytes(request, reading);
+  if (bytes instanceof Reply) return bytes;
+  if (!part) received(bytes.length);
   if (schema !== undefined) return readJson(bytes, schema, spec);
   const charset = /charset="?([^"\s]+)/i.exec(parameters.join(";"))?.[1] ?? "utf-8";
   return { type, bytes, text: () => decodeText(bytes, charset) } satisfies RawBody;
@@ -217,6 +231,36 @@ async function readBytes(request: HttpRequest, { bytesMax, tooLarge, sender, sig
   }
   checkLength(request, length);
   return join(chunks, length);
+}
+
+/** Returns the complete body, or the response to a part before the last one. */
+async function readPart(
+  request: HttpRequest,
+  part: ReceivedPart,
+  { bytesMax, tooLarge, sender, signal }: Reading,
+  received: (bytes: number) => void,
+): Promise<Uint8Array | Reply> {
+  if (part.length > bytesMax) throw tooLarge();
+  const body = bodyFor(part, sender.user);
+  let position = part.offset;
+  try {
+    // The body has its own place in the budget, so the request needs none.
+    for await (const chunk of chunksWithinBudget(request, sender, signal, 0)) {
+      received(chunk.length);
+      await body.add(position, chunk, signal);
+      position += chunk.length;
+    }
+    checkLength(request, position - part.offset);
+  } catch (error) {
+    // The sender cannot continue a body whose name it has not learned.
+    if (part.upload === undefined) body.discard();
+    signal.throwIfAborted();
+    throw error instanceof HttpError ? error : cutOff();
+  }
+  if (part.upload === undefined) body.keep();
+  if (position < part.length) return jsonReply(202, { upload: body.id });
+  body.claim(part.status);
+  return join(body.chunks, part.length);
 }
 
 /** Copies into a dedicated buffer, because the replica keeps the bytes that it is given. */

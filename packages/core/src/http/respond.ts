@@ -10,8 +10,9 @@ import type { Operation } from "../scopes/operations.ts";
 import { spaceOf } from "../scopes/space-name.ts";
 import { DISK_STALLED } from "../store/durability/disk-stall.ts";
 import { isRevoking, markRevoking } from "../auth/revoker.ts";
+import { partOf } from "./body-parts.ts";
 import { readBody, readIgnoredFields } from "./body.ts";
-import type { Sender } from "./body.ts";
+import type { ReceivedPart, Sender } from "./body.ts";
 import { conditionalRead, expectationOf } from "./conditions.ts";
 import {
   ExpiredError,
@@ -69,8 +70,8 @@ interface Exchange {
   readonly api: Api;
   readonly access: RequestAccess;
   readonly progress: LatestProgress;
-  /** Resolves when the reply is ready. */
-  readonly handled: Promise<void>;
+  /** Resolves to the status of the reply when that is ready. */
+  readonly handled: Promise<number>;
 }
 
 const OPERATION_OF = new Map<unknown, Operation>(
@@ -92,7 +93,7 @@ const warned = new Set<Route>();
 
 /** The caller must abort `done` when the response has been sent or the client has disconnected. */
 export async function respond(request: HttpRequest, guard: Guard, api: Api, done: AbortSignal): Promise<Reply> {
-  const { promise: handled, resolve } = Promise.withResolvers<void>();
+  const { promise: handled, resolve } = Promise.withResolvers<number>();
   const access = new RequestAccess(guard, done);
   const { path, space } = withoutSpace(api, request.method, request.path);
   const isTus = path.startsWith(TUS_PATH);
@@ -103,7 +104,7 @@ export async function respond(request: HttpRequest, guard: Guard, api: Api, done
   const reply = await dispatch(exchange, target.path, space).catch((error: unknown) =>
     errorReply(error, describe(exchange, error)),
   );
-  resolve();
+  resolve(reply.status);
   const cors = guard.corsHeaders?.(request) ?? {};
   const headers = { "cache-control": "no-store", ...(isTus ? tusHeaders(cors) : cors), ...reply.headers };
   return new Reply(reply.status, headers, reply.body);
@@ -122,7 +123,9 @@ async function dispatch(exchange: Exchange, path: string, space: string | undefi
   const name = encodedName === undefined ? undefined : decodeName(encodedName, search);
   const spaces = [...(space === undefined ? [] : [space]), ...search.getAll("space")];
   search.delete("space");
-  const reply = run(exchange, route, await prepare(exchange, route, name, spaces));
+  const prepared = await prepare(exchange, route, name, spaces);
+  if (prepared instanceof Reply) return prepared;
+  const reply = run(exchange, route, prepared);
   if (!isWrite(route, exchange.request)) return reply;
   return reply.catch((error: unknown) => {
     const isRefusal = error instanceof HttpError && (error.status === 401 || error === exchange.access.signal.reason);
@@ -172,13 +175,13 @@ interface Prepared extends Pick<Target, "handle"> {
   readonly countSent: (bytes: number) => void;
 }
 
-/** Authorizes the request, then reads and validates its input. */
+/** Authorizes the request, then reads and validates its input. Resolves to a reply if more of the body must follow. */
 async function prepare(
   { request: received, guard, api, access, progress, handled }: Exchange,
   route: Route,
   name: string | undefined,
   spaces: readonly string[],
-): Promise<Prepared> {
+): Promise<Prepared | Reply> {
   const known = PARAMETERS_OF.get(route)!;
   const request = known.includes("token") ? withoutUrlToken(received) : received;
   const { signal } = access;
@@ -211,7 +214,10 @@ async function prepare(
   };
   const confirm = (): Promise<void> => access.confirm();
   const sender = { user, isOperator: caller.user === undefined, handled, confirm, progressed: request.progressed };
-  const body = await (early ?? bodyOf(request, route, signal, countBytes, sender));
+  const part = route.body?.takesParts && partOf(query, sources.peer.peerId);
+  const body = await (early ??
+    bodyOf(request, route, signal, countBytes, sender, part && { ...part, status: handled }));
+  if (body instanceof Reply) return body;
   // Status, health and metrics read nothing that is unsynced, and must answer while the disk hangs.
   if (route.right !== "observe") await sources.synced();
   // An upload can take longer than its credential lasts.
@@ -386,12 +392,13 @@ async function bodyOf(
   signal: AbortSignal,
   received: (bytes: number) => void,
   sender: Sender,
+  part: ReceivedPart | undefined,
 ): Promise<unknown> {
   if (route.body === undefined && isWrite(route, request)) {
     for (const [field, value] of await readIgnoredFields(request, signal, sender))
       if (isDryRun(field) && value) throw noDryRun(field);
   }
-  return readBody(request, route.body, signal, received, sender);
+  return readBody(request, route.body, signal, received, sender, part);
 }
 
 function noDryRun(name: string): HttpError {

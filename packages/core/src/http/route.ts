@@ -207,6 +207,8 @@ export interface BodySpec<Body> {
   /** The schema of a JSON body; undefined for a raw body. */
   readonly schema: z.ZodType<Body> | undefined;
   readonly streaming?: Streaming;
+  /** The body may arrive in several requests. The route's parameters must then include `partQuery`. */
+  readonly takesParts?: true;
 }
 
 export function streamedBody(bytesMax: number, streaming: Streaming): BodySpec<StreamedBody> {

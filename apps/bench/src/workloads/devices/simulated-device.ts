@@ -12,7 +12,6 @@ import {
   POLL_MS,
   PULL_CURSORS_MAX,
   SILENCE_MS,
-  UPLOAD_BYTES_PER_MS,
   encodeNameFilter,
 } from "@yarrow/client/wire";
 import type { PeerRecord, PullLine, PullRequest } from "@yarrow/client/wire";
@@ -139,7 +138,7 @@ export class SimulatedDevice {
     const headers = { authorization: `Bearer ${token}`, "content-type": "application/json" };
     const body = JSON.stringify(content);
     const silenceMs = SILENCE_MS * (1 + Math.floor(this.#timeouts / peers.length));
-    const timeout = silenceMs + waitMs + Math.ceil(body.length / UPLOAD_BYTES_PER_MS);
+    const timeout = silenceMs + waitMs;
     return new Promise((resolve, reject) => {
       const request = this.#transport.request(url, { method: "POST", agent: this.#agent, headers, timeout });
       request.on("error", reject).on("timeout", () => {

@@ -32,6 +32,7 @@ import { contentLength, readRecords } from "../../features/collections/read-reco
 import { admitRefill } from "../../features/collections/refill.ts";
 import { writeRecord } from "../../features/collections/write-record.ts";
 import { OTHER_OPERATIONS } from "../../scopes/operations.ts";
+import { partQuery } from "../body-parts.ts";
 import { ExpiredError, HttpError, errorBody, errorReply, isInternal } from "../error-reply.ts";
 import { actorOf, jsonBody, list, prefixScope, route, text, whole } from "../route.ts";
 import type { RouteContext } from "../route.ts";
@@ -78,6 +79,7 @@ const write = z.strictObject({
   creator: count.describe("The Yjs client id of the unconfirmed edit that has created the record.").optional(),
   delete: z.boolean().describe("Delete the record. It applies only without `update`.").optional(),
 });
+const pushBody = jsonBody(z.strictObject({ writes: z.array(write).max(PUSH_WRITES_MAX) }), PUSH_BYTES_MAX);
 
 export const collectionRoutes = {
   "POST /changes": route({
@@ -89,8 +91,9 @@ export const collectionRoutes = {
       prefix,
       name: text().describe("Only with `copies`: a document that the caller may read.").optional(),
       waitMs: whole(0, ADMIN_WAIT_MAX_MS).describe("How long to wait for a change. Default 0.").optional(),
+      ...partQuery,
     },
-    body: pullBody,
+    body: { ...pullBody, takesParts: true },
     result: z.object({
       records: list(record),
       total: z.number().describe("Once in a comparison: the number of records in the collection.").optional(),
@@ -126,8 +129,8 @@ export const collectionRoutes = {
     summary: "Save the writes of a collection. Each needs the right to write to its name, and a deletion to manage it",
     right: "read",
     scope: prefixScope,
-    query: { prefix },
-    body: jsonBody(z.strictObject({ writes: z.array(write).max(PUSH_WRITES_MAX) }), PUSH_BYTES_MAX),
+    query: { prefix, ...partQuery },
+    body: { ...pushBody, takesParts: true },
     result: z.object({
       results: list(
         z.object({ outcome: z.enum(WRITE_OUTCOMES), message: z.string().optional(), erased: z.boolean().optional() }),

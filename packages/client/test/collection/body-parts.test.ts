@@ -1,0 +1,141 @@
+/** Request bodies that travel in parts. */
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { BODY_PARTS_IDLE_MS } from "@yarrow/core/src/base/limits.ts";
+import { uploads } from "@yarrow/core/src/base/memory/upload-budget.ts";
+import { startPeer, until } from "@yarrow/core/test/peers.ts";
+import { BODY_PART_BYTES, BODY_PART_BYTES_MAX, PUSH_BYTES_MAX } from "../../src/wire/collection-limits.ts";
+import { authorize, base64, loadPumps, stateOf, stored } from "./collections.ts";
+
+const TEXT = "0123456789".repeat(BODY_PART_BYTES_MAX / 5);
+/** The text in Base64. */
+const BODY_BYTES = (TEXT.length * 4) / 3;
+
+describe("a device", () => {
+  /** Saves a large record. `route` gets each request that has a share of it, and may change its URL. */
+  async function save(peer, route, options = {}) {
+    const { pumps } = await loadPumps([peer], options);
+    const send = fetch;
+    const sizes = [];
+    vi.stubGlobal("fetch", (url, init) => {
+      if (!url.includes("/documents?") || init.body.length < 100) return send(url, init);
+      sizes.push(init.body.length);
+      return route({ url, number: sizes.length, send: (to = url) => send(to, init) });
+    });
+    onTestFinished(() => void vi.unstubAllGlobals());
+    await pumps.patch("pumps/1", { text: TEXT });
+    await pumps.saved();
+    expect((await stored(peer, "pumps/1")).text === TEXT).toBe(true);
+    return { sizes, sent: sizes.reduce((sum, size) => sum + size) };
+  }
+
+  it("[COL350] saves a write that outlasts its tokens", async () => {
+    // A token lasts for as long as the line takes to carry this much.
+    const LIFE_BYTES = 1.2 * BODY_PART_BYTES_MAX;
+    let carried = 0;
+    const token = vi.fn<() => string>(() => String(carried + LIFE_BYTES));
+    const peer = await startPeer({
+      authorize: (asked) => ({ user: "ann", access: "write", until: carried > Number(asked.token) ? 1 : Infinity }),
+    });
+    const send = fetch;
+    vi.stubGlobal("fetch", (url, init) => {
+      carried += init.body?.length ?? 0;
+      return send(url, init);
+    });
+    await save(peer, (request) => request.send(), { token });
+    expect(token.mock.calls.length).toBeGreaterThan(2);
+  });
+
+  it.for([
+    ["a request", () => Promise.reject(new TypeError("fetch failed"))],
+    ["an answer", ({ send }) => send().then(() => Promise.reject(new TypeError("fetch failed")))],
+    ["a busy peer", () => Response.json({ error: "busy" }, { status: 503 })],
+  ])("[COL350] repeats only one part after losing %s", async ([, fail]) => {
+    const peer = await startPeer({ authorize });
+    const { sizes, sent } = await save(peer, (request) => (request.number === 3 ? fail(request) : request.send()));
+    expect((sent - sizes[2]) / BODY_BYTES).toBeCloseTo(1, 2);
+  });
+
+  it("[COL350] repeats a part that has reached another peer", async () => {
+    const [peer, other] = await Promise.all([startPeer({ authorize }), startPeer({ authorize })]);
+    const misdirect = (url) => url.replace(new URL(peer.url).port, new URL(other.url).port);
+    const { sizes, sent } = await save(peer, ({ url, number, send }) => send(number === 2 ? misdirect(url) : url));
+    expect((sent - sizes[1]) / BODY_BYTES).toBeCloseTo(1, 2);
+  });
+
+  it("[COL350] starts again if the peer has lost the earlier parts", async () => {
+    const peer = await startPeer({ authorize });
+    const { sizes, sent } = await save(peer, ({ url, number, send }) =>
+      send(number === 2 ? `${url.replace(/(upload=[^&]+)/, "$1x")}` : url),
+    );
+    expect((sent - sizes[0] - sizes[1]) / BODY_BYTES).toBeCloseTo(1, 2);
+  });
+
+  it("[COL350] sends the whole body to a peer that does not know the parameters", async () => {
+    const peer = await startPeer({ authorize });
+    const { sizes } = await save(peer, ({ url, send }) => send(url.replace("length=", "unknown=")));
+    expect(sizes).toEqual([BODY_PART_BYTES, expect.closeTo(BODY_BYTES, -3)]);
+  });
+});
+
+describe("a peer", () => {
+  const write = { name: "pumps/1", incarnation: 0, base: base64(stateOf({ hours: 1 })) };
+  const body = JSON.stringify({ writes: [write] });
+
+  /** Returns a peer that has the first 10 bytes of the body. */
+  async function start(options = {}) {
+    const peer = await startPeer({ authorize, ...options });
+    const send = async (query, text, token = "ann") => {
+      const params = new URLSearchParams({ prefix: "pumps/", length: body.length, ...query });
+      const headers = { "content-type": "application/json", authorization: `Bearer ${token}` };
+      const response = await fetch(`${peer.url.replace("ws", "http")}/documents?${params}`, {
+        method: "POST",
+        headers,
+        body: text,
+      });
+      return { status: response.status, ...(await response.json()) };
+    };
+    const bytesBefore = uploads.bytes;
+    const { status, upload } = await send({}, body.slice(0, 10));
+    expect(status).toBe(202);
+    const finish = async (token?) => (await send({ upload, offset: 10 }, body.slice(10), token)).status;
+    return { peer, send, upload, finish, heldBytes: () => uploads.bytes - bytesBefore };
+  }
+
+  it("[COL351] applies a body once, at its last part, and then frees its memory", async () => {
+    const { peer, finish, heldBytes } = await start();
+    expect([await stored(peer, "pumps/1"), heldBytes() > 0]).toEqual([undefined, true]);
+    expect([await finish(), await finish()]).toEqual([200, 410]);
+    expect([await stored(peer, "pumps/1"), heldBytes()]).toEqual([{ hours: 1 }, 0]);
+  });
+
+  it("[COL351] applies nothing for another user or after the grant's end, and keeps the body for a new token", async () => {
+    const ending = (asked) =>
+      asked.token === "ending" ? { user: "ann", access: "write", until: asked.name ? 1 : Infinity } : authorize(asked);
+    const { peer, finish } = await start({ authorize: ending });
+    expect([await finish("ben"), await finish(""), await finish("ending")]).toEqual([410, 401, 401]);
+    expect(await stored(peer, "pumps/1")).toBeUndefined();
+    expect(await finish()).toBe(200);
+  });
+
+  it("[COL351] refuses parts that do not fit, and keeps the body", async () => {
+    const { send, upload, finish } = await start();
+    expect({
+      gap: (await send({ upload, offset: 11 }, body.slice(11))).status,
+      otherLength: (await send({ upload, offset: 10, length: 11 }, "x")).status,
+      tooLong: (await send({ upload, offset: 10 }, body)).status,
+      tooLarge: (await send({ length: PUSH_BYTES_MAX + 1 }, "x")).status,
+      unnamed: (await send({ offset: 10 }, "x")).status,
+      last: await finish(),
+    }).toEqual({ gap: 410, otherLength: 410, tooLong: 400, tooLarge: 413, unnamed: 400, last: 200 });
+  });
+
+  it("[COL351] forgets a body that is not continued", async () => {
+    const timers = vi.spyOn(globalThis, "setTimeout");
+    onTestFinished(() => timers.mockRestore());
+    const { finish, heldBytes } = await start();
+    const [expire] = timers.mock.calls.findLast(([, delayMs]) => delayMs === BODY_PARTS_IDLE_MS);
+    expire();
+    await until(() => heldBytes() === 0);
+    expect(await finish()).toBe(410);
+  });
+});
