@@ -16,7 +16,7 @@ import { describeUnreadable, findSource } from "../transfer/export-source.ts";
 import type { ExportSource } from "../transfer/export-source.ts";
 import { exportMarkdown } from "../transfer/markdown/export-markdown.ts";
 import { openExport, stdoutTarget } from "../transfer/write-export.ts";
-import type { Exported } from "../transfer/write-export.ts";
+import type { Exported, ExportTarget } from "../transfer/write-export.ts";
 import { choiceOption, pathArgument, folderOptions, tlsCaOption } from "./options.ts";
 import type { ControlOptions } from "./options.ts";
 import { examples, addHelp } from "./help.ts";
@@ -122,20 +122,20 @@ async function exportAll(place: string, options: ExportOptions): Promise<ExitCod
   const lacking = describeUnreadable(source.unreadable);
   for (const line of lacking) process.stderr.write(`${printable(line)}\n`);
   const { format, force = false } = options;
-  const fail = (error: unknown): never => {
-    throw explain(error, place);
-  };
   if (isMarkdownFolder(format)) {
-    const code = await exportMarkdown(place, source, { ...options, format }).catch(fail);
+    const code = await exportMarkdown(place, source, { ...options, format }).catch((error: unknown) => {
+      throw explain(error, place);
+    });
     return lacking.length === 0 ? code : EXIT_CODES.failed;
   }
-  const target = place === "-" ? stdoutTarget() : await openExport(place, format, force).catch(fail);
   const bar = createProgressBar(options.json ?? false);
   const stop = onStopSignal();
   let stopped = false;
   void stop.requested.then(() => (stopped = true));
   const result: Totals = { documents: 0, bytes: 0, damaged: [], ...(full ? { deleted: 0 } : {}) };
+  let target: ExportTarget | undefined;
   try {
+    target = place === "-" ? stdoutTarget() : await openExport(place, format, force);
     const total = countDocuments(source.path, { spaces: source.spaces ?? [] });
     for (const [{ name, incomplete }, exported] of readAll(source, full)) {
       if (stopped)
@@ -153,7 +153,7 @@ async function exportAll(place: string, options: ExportOptions): Promise<ExitCod
     const damage = result.damaged.length === 0 ? undefined : `it lacks the damaged ${listNames(result.damaged)}`;
     await target.finish(lacking.length === 0 ? damage : "it lacks a space");
   } catch (error) {
-    await target.discard();
+    await target?.discard();
     throw explain(error, place);
   } finally {
     bar.end();

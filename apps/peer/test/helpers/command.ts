@@ -25,7 +25,7 @@ export interface Outcome {
 }
 
 /** The environment of a command: nothing of Yarrow's from outside, no colours. */
-function environmentWith(variables: Readonly<Record<string, string>>): NodeJS.ProcessEnv {
+export function environmentWith(variables: Readonly<Record<string, string>>): NodeJS.ProcessEnv {
   const kept = Object.entries(process.env).filter(
     ([name]) => !name.startsWith("YARROW_") && !/^(NO|FORCE)_COLOR$/.test(name),
   );

@@ -9,13 +9,16 @@ import {
   truncateSync,
   writeFileSync,
 } from "node:fs";
+import fsPromises from "node:fs/promises";
+import { syncBuiltinESMExports } from "node:module";
 import { join } from "node:path";
 import { startPeer, temporaryFolder } from "@yarrow/core/test/peers.ts";
 import { LONG } from "@yarrow/testing/rounds";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import * as Y from "yjs";
 import { JsonLines } from "../../src/transfer/json-lines.ts";
 import { fileNameOf, LIST_FILE, openExport } from "../../src/transfer/write-export.ts";
+import { launch } from "../helpers/accident-stage.ts";
 import { say } from "../helpers/say.ts";
 
 const EMPTY = Uint8Array.of(0, 0);
@@ -53,6 +56,42 @@ test.each([
   const folder = temporaryFolder();
   for (const [file, content] of Object.entries(files)) writeFileSync(join(folder, file), content);
   expect(await check(folder)).toMatchObject(expected);
+});
+
+test("[CLI333] a page that is renamed during a Markdown export is written into its folder", LONG, async () => {
+  const data = temporaryFolder();
+  const peer = await startPeer({ data });
+  const doc = new Y.Doc();
+  doc.getText("text").insert(0, "text");
+  const names = ["a/first", ...Array.from({ length: 120 }, (_, index) => `m/${index}`), "z/last"];
+  await Promise.all(names.map((name) => peer.importUpdate(name, Y.encodeStateAsUpdate(doc))));
+  const pages = join(temporaryFolder(), "pages");
+  // The export has read its first page when it creates the folder `a`.
+  const { mkdir } = fsPromises;
+  vi.spyOn(fsPromises, "mkdir").mockImplementation(async (folder, options) => {
+    if (String(folder).endsWith(".partial/a")) await peer.rename("z/last", "a/last");
+    return mkdir(folder, options);
+  });
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    vi.restoreAllMocks();
+    syncBuiltinESMExports();
+  });
+  expect(await say(["export", pages, "--format", "text", "--data", data])).toMatchObject({ code: 0 });
+  expect(readdirSync(pages)).toEqual(["a", "m"]);
+  expect(readdirSync(join(pages, "a"))).toEqual(["first.md", "last.md"]);
+});
+
+test("[CLI336] a closed stderr changes no verdict, and a listing into a closed pipe is quiet", LONG, async () => {
+  const data = temporaryFolder();
+  await startPeer({ data });
+  const listing = launch(["status", "--watch", "--data", data], {});
+  listing.child.stdout.destroy();
+  expect(await listing.ended).toMatchObject({ code: 0, stderr: "" });
+  const noting = launch(["import", "-", "--data", data], {});
+  noting.child.stderr.destroy();
+  noting.read();
+  expect(await noting.ended).toMatchObject({ code: 0, stdout: expect.stringContaining("merged 0 documents") });
 });
 
 test("[CLI334] an export and a repair do the readable spaces, and name the other", LONG, async () => {

@@ -21,7 +21,7 @@ import { exportMove } from "../features/moves/export-move.ts";
 import { spaceOf, UNLISTED } from "../scopes/space-name.ts";
 import { ExportProgress } from "./export-progress.ts";
 import { isDatabase } from "./manifest.ts";
-import { storedReplicas } from "./stored-spaces.ts";
+import { assertReadable, storedReplicas } from "./stored-spaces.ts";
 import { refuseInUse } from "./verify-backup.ts";
 import { readDocument, unlessDamaged } from "../documents/reader.ts";
 import { withSnapshot, withFileSnapshot } from "../store/connections/snapshots.ts";
@@ -215,6 +215,8 @@ function readerOf(source: string): Reader {
     try {
       return isFile ? withFileSnapshot(source, read) : withSnapshot(source, read);
     } catch (error) {
+      // A disk that was unmounted meanwhile looks like damage, or like a wrong path.
+      if (!(error instanceof YarrowError)) assertReadable(source);
       throw explain(error, source, isFile);
     }
   };
