@@ -8,7 +8,8 @@ import fs from "node:fs";
 import path from "node:path";
 import type { DocumentKey } from "@yarrow/protocol";
 import type { ArrivalSequence, BootRow } from "@yarrow/replica";
-import type { ArchiveErasure } from "./archive-erasures.ts";
+import type { ArchiveErasure, Survey } from "./archive-erasures.ts";
+import type { KnownArchive } from "./known-archives.ts";
 import { replaceFile } from "../base/files/private-file.ts";
 
 const FILE = "archive.json";
@@ -31,6 +32,10 @@ export interface ArchiveMark {
   readonly walk: Walk | undefined;
   /** Erasures that still have to be applied to the archive. */
   readonly erasures: readonly ArchiveErasure[];
+  /** Undefined if every other erasure of this replica has had its search. */
+  readonly survey: Survey | undefined;
+  /** The archives that this peer has found at the URL, oldest first. The positions are those of the last. */
+  readonly known: readonly KnownArchive[];
   /** A sample of the documents that backfills found in the archive but not in this replica. */
   readonly notRestored?: readonly string[] | undefined;
   /** True once this peer has seen a manifest in the archive. From then on, having none means that they were lost. */
@@ -42,11 +47,24 @@ interface StoredMark extends ArchiveMark {
   readonly epoch: string;
   /** Absent if a release before 0.14.0 wrote the mark. Those did not archive all of each fence. */
   readonly coversFences?: true;
+  /** Absent if a release before 0.15.0 wrote the mark. Those recorded no searches. */
+  readonly coversErasures?: true;
 }
 
 export function writeMark(folder: string, url: string, epoch: string, mark: ArchiveMark): void {
-  const stored: StoredMark = { url, epoch, coversFences: true, ...mark };
+  const stored: StoredMark = { url, epoch, coversFences: true, coversErasures: true, ...mark };
   replaceFile(path.join(folder, FILE), JSON.stringify(stored), { isDurable: false });
+}
+
+/** Records the archive from which a folder was restored, in a mark that gives no position because it has no epoch. */
+export function writeRestoredMark(folder: string, url: string, id: string | undefined): void {
+  writeMark(folder, url, "", { own: 0, others: 0, walk: undefined, erasures: [], survey: undefined, known: [{ id }] });
+}
+
+/** The known archives hold for any state of the database. */
+export function readKnownArchives(folder: string, url: string): readonly KnownArchive[] {
+  const stored = parse(path.join(folder, FILE));
+  return stored?.url === url ? stored.known : [];
 }
 
 /**
@@ -60,9 +78,11 @@ export function readMark(folder: string, url: string, boots: readonly BootRow[])
   if (index < 0) return undefined;
   // If the database was rolled back, the mark may refer to later rows that no longer exist.
   const last = (boots[index + 1]?.firstSequence ?? Infinity) - 1;
-  const { own, others, erasures, notRestored, hasManifest } = stored;
+  const { own, others, erasures, known, notRestored, hasManifest } = stored;
   const walk = stored.coversFences === true ? stored.walk : walkAfterUpgrade(stored.walk);
-  return { own: Math.min(own, last), others: Math.min(others, last), walk, erasures, notRestored, hasManifest };
+  const survey = stored.coversErasures === true ? stored.survey : { after: "" as const };
+  const position = { own: Math.min(own, last), others: Math.min(others, last) };
+  return { ...position, walk, erasures, survey, known, notRestored, hasManifest };
 }
 
 /** An unfinished backfill starts again, because it has not compared fences so far. */
@@ -75,7 +95,9 @@ function parse(file: string): StoredMark | undefined {
   try {
     const value = JSON.parse(fs.readFileSync(file, "utf8")) as Partial<StoredMark> | null;
     const isMark = Number.isSafeInteger(value?.own) && Number.isSafeInteger(value?.others);
-    return isMark ? ({ erasures: [], ...value } as unknown as StoredMark) : undefined;
+    // A release before 0.15.0 knew its archive by no id.
+    const known = value?.hasManifest === true ? [{}] : [];
+    return isMark ? ({ erasures: [], known, ...value } as unknown as StoredMark) : undefined;
   } catch {
     return undefined;
   }

@@ -16,6 +16,10 @@ export type ArchiveReport =
   | { readonly kind: "missing"; readonly objects: number; readonly example: string }
   /** This peer has uploaded everything that the archive lacked after a loss. */
   | { readonly kind: "repaired" }
+  /** The archive's place is empty or holds another archive, which this peer now fills. */
+  | { readonly kind: "replaced" }
+  /** An earlier archive is in its place again. */
+  | { readonly kind: "returned" }
   /** A document was erased from this many objects. */
   | { readonly kind: "erased"; readonly name: string; readonly objects: number }
   | ArchiveState;
@@ -26,6 +30,8 @@ export type ProbeReport = { readonly kind: "done"; readonly result: ProbedArchiv
 export type ArchiveCommand =
   /** Erases a document from the archive now. */
   | { readonly kind: "erase"; readonly name: string }
+  /** Checks that the archive is in its place and lacks no object. The state repeats `number` afterwards. */
+  | { readonly kind: "check"; readonly number: number }
   /** Uploads everything that is committed now. With `retries`, it also ends the pause after a failure. */
   | { readonly kind: "hurry"; readonly retries: boolean };
 
@@ -37,6 +43,11 @@ export interface ArchiveState {
   readonly notRestored?: string | undefined;
   /** Whether an erasure is due. */
   readonly isErasing?: boolean;
+  readonly overdueErasures?: number;
+  /** Whether the archive has taken the place of another: in a bucket until it is filled, in a folder until the peer ends. */
+  readonly isReplacement?: boolean;
+  /** The number of the last check that has ended. */
+  readonly checked?: number;
   readonly waitingRows: number;
   /** The last row that this report accounts for. */
   readonly lastSequence?: number;

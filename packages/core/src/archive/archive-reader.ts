@@ -28,6 +28,11 @@ const WHOLE_BYTES = 4 * 1024;
 /** How often in a row a read continues after an erasure without getting further. */
 const REWRITES_MAX = 5;
 
+/** A lookup of many documents fetches up to this much per request. */
+const LOOKUP_BYTES = 256 * 1024;
+/** It fetches the unwanted blocks between two wanted ones if they are no larger than this, to save a request. */
+const LOOKUP_GAP_BYTES = 16 * 1024;
+
 /** How far a read has come: the key of its last row, and the number of rows with that key. */
 interface Position {
   readonly key: DocumentKey;
@@ -87,6 +92,17 @@ export class ArchiveReader {
       }
     }
     for (const unpack of (await ahead) ?? []) yield unpack();
+  }
+
+  /** Yields the blocks of an object that may hold rows with one of the sorted keys. */
+  async *readKeys(piece: Piece, keys: readonly DocumentKey[]): AsyncGenerator<ArchiveRow[]> {
+    if (!hasKeyWithin(keys, piece.firstKey, piece.lastKey)) return;
+    const opened = await this.#open(piece);
+    const all = opened.index.blocks;
+    const wanted = all.filter(({ firstKey }, i) => hasKeyWithin(keys, firstKey, all[i + 1]?.firstKey));
+    for (const blocks of chunksOf(wanted, LOOKUP_BYTES)) {
+      for (const unpack of await this.#readBlocks(piece, opened, blocks)) yield unpack();
+    }
   }
 
   /** Returns every row of an object. */
@@ -183,11 +199,25 @@ function within<T extends Pick<Piece, "firstKey" | "lastKey">>(parts: readonly T
   });
 }
 
+/** Both bounds are inclusive. */
+function hasKeyWithin(sorted: readonly DocumentKey[], first: DocumentKey | "", last: DocumentKey | undefined): boolean {
+  let low = 0;
+  for (let high = sorted.length; low < high;) {
+    const middle = (low + high) >>> 1;
+    if (sorted[middle]! < first) low = middle + 1;
+    else high = middle;
+  }
+  const next = sorted[low];
+  return next !== undefined && (last === undefined || next <= last);
+}
+
 function chunksOf(blocks: readonly Block[], chunkBytes: number): Block[][] {
   const chunks: Block[][] = [];
   let bytes = Infinity;
   for (const block of blocks) {
-    if (bytes >= chunkBytes) {
+    const gap = block.from - (chunks.at(-1)?.at(-1)?.to ?? 0);
+    bytes += gap;
+    if (bytes >= chunkBytes || gap > LOOKUP_GAP_BYTES) {
       chunks.push([]);
       bytes = 0;
     }

@@ -10,10 +10,12 @@
  * 4. The `own` lane uploads this peer's changes and waits for no other request. The `rest` lane uploads other peers'
  *    changes. Backfills and erasures have a lane each, because they can take hours on a slow line. The `audit` lane writes
  *    manifests and looks for missing objects.
- * 5. One lane may advance the mark while another is waiting, so the mark never moves backwards.
+ * 5. One lane may advance the mark while another is waiting, so the mark never moves backwards within one archive.
+ * 6. When another archive takes the place, all unfinished work is aborted, so that none of it spans two archives.
  */
+import { setMaxListeners } from "node:events";
 import { abortWith } from "@yarrow/client/wire";
-import { lastErasure, YarrowError } from "@yarrow/protocol";
+import { toHex, YarrowError } from "@yarrow/protocol";
 import type { ClusterId, PeerId } from "@yarrow/protocol";
 import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
 import { DEFAULT_DELAYS } from "../base/time/delays.ts";
@@ -25,25 +27,27 @@ import { onInterval } from "../base/time/shared-timer.ts";
 import type { SpaceCaches } from "../base/caches/space-caches.ts";
 import { unlessAborted } from "../base/concurrency/unless-aborted.ts";
 import { ReplicaSource } from "../store/connections/snapshots.ts";
-import { readLineage } from "../companions/records.ts";
 import { withSnapshot } from "../store/connections/snapshots.ts";
 import { sizeOf } from "./archive-object.ts";
-import { afterDoing, ErasureWatch, nextDue, withName } from "./archive-erasures.ts";
-import type { ArchiveErasure } from "./archive-erasures.ts";
-import { readMark, writeMark } from "./archive-mark.ts";
+import { afterDoing, countOverdue, erasedOf, ERASURES_MAX, ErasureWatch, isDue } from "./archive-erasures.ts";
+import { restarted, SURVEYED_MAX, surveyErasures, withNames } from "./archive-erasures.ts";
+import type { ArchiveErasure, Survey } from "./archive-erasures.ts";
+import { readKnownArchives, readMark, writeMark } from "./archive-mark.ts";
 import type { ArchiveMark } from "./archive-mark.ts";
 import { ArchiveReader } from "./archive-reader.ts";
 import { compareRows } from "./archive-row.ts";
 import type { ArchiveRow } from "./archive-row.ts";
 import type { ArchiveReport } from "./archive-messages.ts";
 import { Audit } from "./audit.ts";
-import { listAbout, listLog } from "./contents.ts";
+import { listAbout } from "./contents.ts";
 import { DeduplicationIndex } from "./deduplication-index.ts";
-import { eraseFrom } from "./erase-archived.ts";
-import { ErasureGuard } from "./erasure-guard.ts";
+import { Eraser, isSearched, listSearched, recordSearched } from "./eraser.ts";
+import { ErasureGuard, rangesOf } from "./erasure-guard.ts";
 import { describeMissing } from "./find-missing.ts";
 import type { MissingObject } from "./find-missing.ts";
-import { clusterKey, KEEP_DELETED_KEY, KeyMaker } from "./keys.ts";
+import { clusterKey, idKey, KEEP_DELETED_KEY, KeyMaker } from "./keys.ts";
+import { recognize } from "./known-archives.ts";
+import type { Recognition } from "./known-archives.ts";
 import { beginWalk, compareWithArchive, NOT_RESTORED_MAX, readWhole } from "./backfill.ts";
 import { LogAges } from "./log-ages.ts";
 import { readTail } from "./log-tail.ts";
@@ -51,6 +55,7 @@ import { listManifests, writeManifest } from "./manifest.ts";
 import { ObjectGoneError } from "./object-errors.ts";
 import { BATCH_BYTES } from "./object-writer.ts";
 import type { ObjectStore } from "./object-store/object-store.ts";
+import { isFolder, PinnedStore } from "./object-store/pinned-store.ts";
 import { Maintenance } from "./maintenance.ts";
 
 /** The time that other peers get after a long outage of the object store, when all of them have a backlog. */
@@ -71,6 +76,8 @@ const RETRY_MS_MAX = 4_000;
 
 /** With many archivers in a thread, batches shrink, but not below this size. */
 const BATCH_BYTES_MIN = 512 * 1024;
+
+const ID_BYTES = 16;
 
 const batches = new SharedBudget();
 
@@ -106,12 +113,23 @@ export class Archiver {
   #openSource: ReplicaSource | undefined;
   /** The log's version when the archive was last found up to date. */
   #upToDateVersion: number | undefined;
+  /** The store for all work but the check of the markers. In a folder, it fails while the archive is not in its place. */
+  readonly #storage: ObjectStore;
   readonly #reader: ArchiveReader;
   readonly #identity: Identity;
   readonly #keys: KeyMaker;
   readonly #deduplication: DeduplicationIndex;
-  readonly #audit: Audit;
+  #audit: Audit;
   readonly #guard: ErasureGuard;
+  readonly #eraser: Eraser;
+  /** The archive's records of searches, while a survey needs them. */
+  #searched: ReadonlySet<string> | undefined;
+  /** Aborts when another archive takes the place. */
+  #sameArchive = new AbortController();
+  /** Whether the current backfill fills an archive that has replaced another. */
+  #isRefilling = false;
+  /** The numbers of the last check that a hand-over has asked for, and of the last that has ended. */
+  readonly #checks = { asked: 0, done: 0 };
   /** The last reported reason why uploads that have not failed are late. */
   #delay: string | undefined;
   /** Missing objects that the current backfill makes up for. */
@@ -126,6 +144,7 @@ export class Archiver {
   /** The lanes whose last turn failed. Times are on the performance clock. */
   readonly #failuresByLane = new Map<Lane, { readonly sinceMs: number; readonly message: string }>();
   #clusterCheck: Promise<void> | undefined;
+  #lastClusterCheck: Promise<unknown> = Promise.resolve();
   /** On the performance clock. */
   #clusterCheckedAt = 0;
   /** The last sequence number at which the archive was reported up to date. Undefined while anything is pending. */
@@ -159,21 +178,29 @@ export class Archiver {
       // Clients may have written while this thread was starting. A backfill would find that, but a shutdown does not wait for one.
       const own = Math.max(boots.at(-1)!.firstSequence - 1, store.prunedThrough());
       const others = Math.max(own, store.lastSequence());
-      return new Archiver(parts, identity, { own, others, walk: beginWalk(parts.folder), erasures: [] });
+      const known = readKnownArchives(parts.folder, parts.storage.url);
+      const walk = beginWalk(parts.folder);
+      return new Archiver(parts, identity, { own, others, walk, erasures: [], survey: { after: "" }, known });
     });
   }
 
   constructor(parts: ArchiverParts, identity: Identity, mark: ArchiveMark | undefined) {
     this.#parts = parts;
     this.#delays = { ...DEFAULT_DELAYS.archive, ...parts.delays };
-    this.#guard = new ErasureGuard(parts.storage, { againMs: this.#delays.erasureAgainMs });
+    const pin = { isThere: (_: boolean, signal: AbortSignal | undefined) => this.#isInPlace(signal) };
+    this.#storage = isFolder(parts.storage) ? new PinnedStore(parts.storage, pin) : parts.storage;
+    this.#guard = new ErasureGuard(this.#storage, { againMs: this.#delays.erasureAgainMs });
+    this.#eraser = new Eraser(this.#guard);
     this.#identity = identity;
-    this.#reader = new ArchiveReader(parts.storage, undefined, parts.caches);
+    this.#reader = new ArchiveReader(this.#storage, undefined, parts.caches);
     this.#keys = new KeyMaker(identity.peerId, identity.epoch);
     this.#deduplication = new DeduplicationIndex(this.#reader, this.#keys.peer, parts.caches);
-    const now = (): number => Math.max(Date.now(), this.#lastArrivalMs());
-    this.#audit = new Audit({ storage: parts.storage, keys: this.#keys, clusterId: identity.clusterId, now });
-    this.#mark = mark ?? { ...this.#restartedMark(), erasures: [] };
+    this.#audit = this.#createAudit();
+    this.#mark = mark ?? {
+      ...this.#restartedMark(),
+      erasures: [],
+      known: readKnownArchives(parts.folder, parts.storage.url),
+    };
     this.#urgentThrough = this.#source.lastSequence();
     // Nothing stays open if the caller never runs this archiver.
     this.close();
@@ -190,18 +217,6 @@ export class Archiver {
     const stopped = new AbortController();
     const release = abortWith(stopped, closing, failed.signal);
     const { signal } = stopped;
-    const { storage, keepMs, report } = this.#parts;
-    const written = ({ bytes }: { readonly bytes: number }): void => report({ kind: "written", bytes });
-    const hasChanged = (): boolean => {
-      const [last, before] = [this.#source.lastSequence(), this.#maintainedThrough];
-      this.#maintainedThrough = last;
-      return last !== before;
-    };
-    // Maintenance does not wait for this peer to mark the archive.
-    const historyMs = this.#identity.keepsDeleted ? undefined : this.#parts.historyMs;
-    const archive = { storage, keys: this.#keys, clusterId: this.#identity.clusterId, guard: this.#guard };
-    const periods = { keepMs, historyMs, turnMs: this.#delays.maintenanceMs };
-    const maintenance = new Maintenance({ ...archive, ...periods, written, now: Date.now, hasChanged });
     signal.addEventListener("abort", () => this.#resumeLanes(true));
     const startedAt = performance.now();
     const stopPolling = onInterval(this.#delays.turnMs, () => {
@@ -209,12 +224,7 @@ export class Archiver {
       this.#reportDelay(startedAt);
     });
     const leave = batches.join((share) => (this.#batchBytes = Math.max(BATCH_BYTES_MIN, BATCH_BYTES * share)));
-    const loops = [
-      ...LANES.map((lane) => this.#runLane(lane, signal)),
-      maintenance.run(signal, (error) =>
-        report({ kind: "maintenance", failure: error === undefined ? undefined : messageOf(error) }),
-      ),
-    ];
+    const loops = [...LANES.map((lane) => this.#runLane(lane, signal)), this.#maintain(signal)];
     await Promise.all(loops.map((loop) => loop.catch((error: unknown) => failed.abort(error))));
     release();
     stopPolling();
@@ -239,6 +249,49 @@ export class Archiver {
   #snapshotFolder(): string {
     this.close();
     return this.#parts.folder;
+  }
+
+  #createAudit(): Audit {
+    const now = (): number => Math.max(Date.now(), this.#lastArrivalMs());
+    return new Audit({ storage: this.#storage, keys: this.#keys, clusterId: this.#identity.clusterId, now });
+  }
+
+  async #maintain(signal: AbortSignal): Promise<void> {
+    const { keepMs, report } = this.#parts;
+    const written = ({ bytes }: { readonly bytes: number }): void => report({ kind: "written", bytes });
+    const hasChanged = (): boolean => {
+      const [last, before] = [this.#source.lastSequence(), this.#maintainedThrough];
+      this.#maintainedThrough = last;
+      return last !== before;
+    };
+    const onRound = (error?: unknown): void =>
+      report({ kind: "maintenance", failure: error === undefined ? undefined : messageOf(error) });
+    // Maintenance does not wait for this peer to mark the archive.
+    const historyMs = this.#identity.keepsDeleted ? undefined : this.#parts.historyMs;
+    const archive = { storage: this.#storage, keys: this.#keys, clusterId: this.#identity.clusterId };
+    const erasing = { guard: this.#guard, eraser: this.#eraser };
+    const periods = { keepMs, historyMs, turnMs: this.#delays.maintenanceMs };
+    while (!signal.aborted) {
+      const maintenance = new Maintenance({ ...archive, ...erasing, ...periods, written, now: Date.now, hasChanged });
+      await this.#inSameArchive(signal, (ended) => maintenance.run(ended, onRound));
+    }
+  }
+
+  /** Resolves to undefined if the work was aborted because another archive has taken the place (invariant 6). */
+  async #inSameArchive<T>(signal: AbortSignal, work: (signal: AbortSignal) => Promise<T>): Promise<T | undefined> {
+    const sameArchive = this.#sameArchive.signal;
+    const ended = new AbortController();
+    // The requests of one turn share the signal.
+    setMaxListeners(0, ended.signal);
+    const release = abortWith(ended, signal, sameArchive);
+    try {
+      return await work(ended.signal);
+    } catch (error) {
+      if (!sameArchive.aborted) throw error;
+      return undefined;
+    } finally {
+      release();
+    }
   }
 
   async #runLane(lane: Lane, signal: AbortSignal): Promise<void> {
@@ -274,14 +327,25 @@ export class Archiver {
       case "backfill":
         return this.#mark.walk !== undefined;
       case "erasure":
-        return this.#dueErasure() !== undefined;
+        return this.#isErasing();
       case "audit":
+        if (this.#clusterCheck === undefined || this.#checks.asked > this.#checks.done) return true;
         return this.#audit.isDue || this.#audit.isRecordDue || this.#isRepaired();
     }
   }
 
-  #dueErasure(): ArchiveErasure | undefined {
-    return nextDue(this.#mark.erasures, Date.now(), this.#delays.erasureAgainMs);
+  #dueErasures(): ArchiveErasure[] {
+    const nowMs = Date.now();
+    return this.#mark.erasures.filter((one) => isDue(one, nowMs, this.#delays.erasureAgainMs));
+  }
+
+  /** A survey waits while the queue has no space for its next step. */
+  #dueSurvey(): Survey | undefined {
+    return this.#mark.erasures.length + SURVEYED_MAX <= ERASURES_MAX ? this.#mark.survey : undefined;
+  }
+
+  #isErasing(): boolean {
+    return this.#dueSurvey() !== undefined || this.#dueErasures().length > 0;
   }
 
   async #pause(lane: Lane, ms: number): Promise<void> {
@@ -307,16 +371,24 @@ export class Archiver {
     this.#resumeLanes(retries);
   }
 
+  /** See `ArchiveCommand`. */
+  check(number: number): void {
+    this.#checks.asked = number;
+    this.#resumeLanes(false);
+  }
+
   /** Queues documents that were erased on this peer for erasure from the archive. */
   erase(names: readonly string[]): void {
     if (names.length === 0) return;
     this.#urgentThrough = this.#source.lastSequence();
-    this.#move({ erasures: names.reduce((all, name) => withName(all, name, Date.now()), this.#mark.erasures) });
+    const erasures = withNames(this.#mark.erasures, names, Date.now());
+    const survey = erasures.length > ERASURES_MAX ? restarted(this.#mark.survey) : this.#mark.survey;
+    this.#move({ erasures: erasures.slice(-ERASURES_MAX), survey });
   }
 
   /** True if nothing has changed since the archive was reported up to date, which is the usual case. */
   #isUpToDate(): boolean {
-    if (this.#dueErasure() !== undefined) return false;
+    if (this.#isErasing()) return false;
     if (this.#upToDateThrough === undefined) return false;
     const version = this.#parts.logVersion?.();
     if (version !== undefined && version === this.#upToDateVersion && this.#openSource === undefined) return true;
@@ -346,6 +418,10 @@ export class Archiver {
       this.#clusterCheck = undefined;
       throw error;
     }));
+    return (await this.#inSameArchive(signal, (ended) => this.#work(lane, ended))) ?? true;
+  }
+
+  async #work(lane: Lane, signal: AbortSignal): Promise<boolean> {
     switch (lane) {
       case "own": {
         const last = this.#pollLog();
@@ -360,8 +436,10 @@ export class Archiver {
       }
       case "backfill":
         return this.#walk(signal);
-      case "erasure":
-        return this.#eraseNext(signal);
+      case "erasure": {
+        const survey = this.#dueSurvey();
+        return survey === undefined ? this.#eraseDue(signal) : this.#survey(survey, signal);
+      }
       case "audit":
         return this.#auditTurn(signal);
     }
@@ -374,12 +452,19 @@ export class Archiver {
   /** Records new objects, or audits the archive and starts a backfill if objects are missing. */
   async #auditTurn(signal: AbortSignal): Promise<boolean> {
     const isRepaired = this.#isRepaired();
-    if (!isRepaired && !this.#audit.isDue) {
+    const { asked } = this.#checks;
+    const isAsked = asked > this.#checks.done;
+    if (isAsked && (await this.#audit.isUnchanged(signal))) {
+      await this.#checkCluster(signal);
+      this.#checks.done = asked;
+      return false;
+    }
+    if (!isRepaired && !isAsked && !this.#audit.isDue) {
       if (this.#audit.isRecordDue) await this.#audit.record(signal);
       return false;
     }
     const { report } = this.#parts;
-    if (performance.now() - this.#clusterCheckedAt > CLUSTER_CHECK_MS) await this.#checkCluster(signal);
+    if (isAsked || performance.now() - this.#clusterCheckedAt > CLUSTER_CHECK_MS) await this.#checkCluster(signal);
     // A replica that lacks archived documents may lack the lost ones too, so its backfill proves nothing.
     const canRepair = this.#notRestored() === undefined;
     const repaired = isRepaired && canRepair ? this.#repairing : undefined;
@@ -395,6 +480,7 @@ export class Archiver {
       this.#reader.forget();
       this.#move({ walk: beginWalk(this.#snapshotFolder()) });
     }
+    this.#checks.done = asked;
     return false;
   }
 
@@ -407,26 +493,37 @@ export class Archiver {
     );
   }
 
-  /** Applies one erasure, once its deletion is archived. Returns true if there may be more. */
-  async #eraseNext(signal: AbortSignal): Promise<boolean> {
-    const due = this.#dueErasure();
-    if (due === undefined || this.#mark.own < this.#urgentThrough) return false;
-    const { storage, report, folder } = this.#parts;
-    const { name } = due;
-    const guard = this.#guard;
+  /** Queues the erasures among the next documents that no peer has searched the archive for. */
+  async #survey(survey: Survey, signal: AbortSignal): Promise<boolean> {
+    const { erased, next } = withSnapshot(this.#snapshotFolder(), (store) => surveyErasures(store, survey));
+    const repeatsAll = survey.repeatsAll === true;
+    if (erased.length > 0 && !repeatsAll) this.#searched ??= await listSearched(this.#storage, signal);
+    // Another survey may have begun in the meantime.
+    if (this.#mark.survey !== survey) return true;
+    const searched = this.#searched ?? new Set();
+    const names = erased.filter((one) => !isSearched(searched, one)).map(({ name }) => name);
+    this.#move({ erasures: withNames(this.#mark.erasures, names, Date.now(), !repeatsAll), survey: next });
+    if (next === undefined) this.#searched = undefined;
+    return true;
+  }
+
+  /** Applies all due erasures in one pass, once their deletions are archived. Returns true if there may be more. */
+  async #eraseDue(signal: AbortSignal): Promise<boolean> {
+    const due = this.#dueErasures();
+    if (due.length === 0 || this.#mark.own < this.#urgentThrough) return false;
+    const erased = withSnapshot(this.#parts.folder, (store) => due.map(({ name }) => erasedOf(store, name)));
+    const fresh = erased.filter((_, index) => !due[index]!.isLast);
+    const surveyed = erased.filter((_, index) => due[index]!.isSurveyed);
     try {
-      const erased = withSnapshot(folder, (store) => ({
-        name,
-        end: lastErasure(store.readDocument(name)?.incarnation ?? 0),
-        also: [...readLineage(store, name)].flatMap(([one, lineage]) => (lineage.erased === undefined ? [] : one)),
-      }));
       // Before the listing, so that it shows every upload of this peer that can have the content.
-      await guard.announce(erased, signal);
-      const log = await listLog(storage, 0, signal);
-      const objects = await eraseFrom(storage, { log }, name, "erasure", erased.also, { guard, signal });
+      await this.#guard.announce(fresh, signal);
+      const counts = await this.#eraser.erase(this.#eraser.begin(this.#storage, signal), erased, signal);
+      // The search counts only if its listing was that of the archive.
+      await this.#checkCluster(signal);
+      await recordSearched(this.#storage, [...fresh, ...surveyed].flatMap(rangesOf), signal);
       const nextMs = Date.now() + this.#delays.erasureAgainMs;
-      this.#move({ erasures: afterDoing(this.#mark.erasures, due, objects, nextMs) });
-      report({ kind: "erased", name, objects });
+      this.#move({ erasures: afterDoing(this.#mark.erasures, new Set(due), counts, nextMs) });
+      for (const { name } of due) this.#parts.report({ kind: "erased", name, objects: counts.get(name) ?? 0 });
     } catch (error) {
       // Maintenance kept replacing listed objects. The next turn lists the archive again.
       if (!(error instanceof ObjectGoneError)) throw error;
@@ -446,10 +543,19 @@ export class Archiver {
   }
 
   /**
-   * Checks that the archive belongs to this cluster, and writes the markers that it lacks. Every upload waits for the
-   * first check. Errors: YARROW_CLUSTER_MISMATCH.
+   * Checks that the archive belongs to this cluster and is still the same, and writes the markers that it lacks. Every
+   * upload waits for the first check. Checks run one at a time, or each would give an emptied place an id. Errors:
+   * YARROW_CLUSTER_MISMATCH, and the reason of the signal if the check has aborted it.
    */
   async #checkCluster(signal: AbortSignal): Promise<void> {
+    const check = this.#lastClusterCheck.then(() => this.#checkMarkers(signal));
+    // Its own caller gets the failure.
+    this.#lastClusterCheck = check.catch(() => undefined);
+    await check;
+    signal.throwIfAborted();
+  }
+
+  async #checkMarkers(signal: AbortSignal): Promise<void> {
     const { clusterId } = this.#identity;
     const about = await listAbout(this.#parts.storage, signal);
     if (about.clusterId !== undefined && about.clusterId !== clusterId) {
@@ -461,6 +567,8 @@ export class Archiver {
         { hint: "Give each cluster its own archive URL." },
       );
     }
+    const id = about.ids[0] ?? toHex(crypto.getRandomValues(new Uint8Array(ID_BYTES)));
+    if (about.ids.length === 0) await this.#parts.storage.put(idKey(id), Buffer.from("\n"), signal);
     if (this.#identity.keepsDeleted && !about.keepsDeleted) {
       await this.#parts.storage.put(KEEP_DELETED_KEY, Buffer.from("\n"), signal);
     }
@@ -471,14 +579,48 @@ export class Archiver {
       this.#move({ walk: beginWalk(this.#snapshotFolder()) });
       await writeManifest(this.#parts.storage, this.#keys, { clusterId }, signal);
     }
-    this.#move({ hasManifest: true });
     if (about.clusterId === undefined) {
       await this.#parts.storage.put(clusterKey(clusterId), Buffer.from(`${clusterId}\n`), signal);
     }
     this.#clusterCheckedAt = performance.now();
+    const { known, own, others } = this.#mark;
+    const found = recognize(known, about, { id, epoch: this.#identity.epoch, position: { own, others } });
+    if (found.kind !== "same") this.#changeArchive(found);
+    this.#move({ hasManifest: true, known: found.known });
     // The archive was emptied or replaced, so the mark cannot be trusted.
     if (about.sinceMs === undefined && this.#mark.walk === undefined)
       this.#move({ walk: beginWalk(this.#snapshotFolder()) });
+  }
+
+  /** Starts again in the archive that has taken the place. One that returns also gets the history that it has missed. */
+  #changeArchive(found: Exclude<Recognition, { kind: "same" }>): void {
+    this.#sameArchive.abort();
+    this.#sameArchive = new AbortController();
+    this.#reader.forget();
+    this.#guard.forgetStored();
+    this.#audit = this.#createAudit();
+    this.#searched = undefined;
+    this.#repairing = undefined;
+    this.#lost = [];
+    this.#isRefilling = found.kind === "replaced";
+    if (found.kind === "returned" && found.position !== undefined) {
+      const { own, others } = found.position;
+      this.#mark = { ...this.#mark, own: Math.min(own, this.#mark.own), others: Math.min(others, this.#mark.others) };
+      this.hurry(false);
+    }
+    const survey: Survey = found.kind === "returned" ? { after: "", repeatsAll: true } : { after: "" };
+    this.#move({ known: found.known, walk: beginWalk(this.#snapshotFolder()), survey });
+    this.#parts.report({ kind: found.kind });
+    this.#parts.report({ kind: "maintenance", failure: undefined });
+    this.#report();
+  }
+
+  /** If the archive's id is not there, the next turn of any lane finds out what is. */
+  async #isInPlace(signal: AbortSignal | undefined): Promise<boolean> {
+    const id = this.#mark.known.at(-1)?.id;
+    if (id === undefined || (await this.#parts.storage.get(idKey(id), undefined, signal)) !== undefined) return true;
+    this.#clusterCheck = undefined;
+    return false;
   }
 
   /** Returns the last sequence number. Starts a backfill if rows were pruned from the log before they were archived. */
@@ -486,7 +628,7 @@ export class Archiver {
     const last = this.#source.lastSequence();
     if (this.#source.prunedThrough() > Math.min(this.#mark.own, this.#mark.others)) {
       this.#parts.report({ kind: "gap" });
-      this.#move(this.#restartedMark());
+      this.#move({ ...this.#restartedMark(), survey: restarted(this.#mark.survey) });
     }
     const now = performance.now();
     this.#ages.look(last, Math.min(this.#mark.own, this.#mark.others), now);
@@ -551,9 +693,9 @@ export class Archiver {
       });
     }
     if (next === undefined) {
-      const { sinceMs } = await listAbout(this.#parts.storage, signal);
+      const { sinceMs } = await listAbout(this.#storage, signal);
       const key = this.#keys.since(Math.max(Date.now(), this.#lastArrivalMs()));
-      if (sinceMs === undefined) await this.#parts.storage.put(key, Buffer.from("\n"), signal);
+      if (sinceMs === undefined) await this.#storage.put(key, Buffer.from("\n"), signal);
     }
     // A gap or an audit may have started another backfill in the meantime (invariant 5).
     if (this.#mark.walk === walk) this.#move({ walk: next });
@@ -603,9 +745,9 @@ export class Archiver {
     if (this.#mark.walk !== before.walk || this.#mark.erasures !== before.erasures) this.#resumeIdleLanes();
   }
 
-  #restartedMark(): Omit<ArchiveMark, "erasures"> {
+  #restartedMark(): Omit<ArchiveMark, "erasures" | "known"> {
     const sequence = this.#source.lastSequence();
-    return { own: sequence, others: sequence, walk: beginWalk(this.#snapshotFolder()) };
+    return { own: sequence, others: sequence, walk: beginWalk(this.#snapshotFolder()), survey: { after: "" } };
   }
 
   #lastArrivalMs(): number {
@@ -633,8 +775,13 @@ export class Archiver {
     const next = last > through ? this.#source.arrivalMsAfter(through) : undefined;
     const isComplete = this.#mark.walk === undefined && lost === undefined;
     this.#upToDateThrough = isComplete && last === through && failure === undefined ? last : undefined;
-    const isErasing = this.#dueErasure() !== undefined;
-    const waiting = { isErasing, waitingRows: last - through, waitingSinceMs: next, lastSequence: last };
-    this.#parts.report({ kind: "state", failure, isComplete, notRestored: this.#notRestored(), ...waiting });
+    if (isComplete) this.#isRefilling = false;
+    // A folder that seems emptied may be a mount point, which hides its files once the disk is back.
+    const isNewFolder = isFolder(this.#storage) && this.#mark.known.at(-1)?.foundIn === this.#identity.epoch;
+    const place = { isReplacement: isNewFolder || this.#isRefilling, checked: this.#checks.done };
+    const erasing = { isErasing: this.#isErasing(), overdueErasures: countOverdue(this.#mark.erasures, Date.now()) };
+    const waiting = { waitingRows: last - through, waitingSinceMs: next, lastSequence: last };
+    const notRestored = this.#notRestored();
+    this.#parts.report({ kind: "state", failure, isComplete, notRestored, ...place, ...erasing, ...waiting });
   }
 }

@@ -11,9 +11,10 @@
 import type { ClusterId } from "@yarrow/protocol";
 import { performance } from "../base/time/performance.ts";
 import { encodeObject } from "./archive-object.ts";
+import { listKeys } from "./contents.ts";
 import { takeInventory } from "./find-missing.ts";
 import type { Inventory, MissingObject } from "./find-missing.ts";
-import { MERGED_AFTER_MS } from "./keys.ts";
+import { MERGED_AFTER_MS, REPLACED_KEPT_MS } from "./keys.ts";
 import type { KeyMaker } from "./keys.ts";
 import { joinGaps, writeManifest } from "./manifest.ts";
 import type { Manifest } from "./manifest.ts";
@@ -31,6 +32,9 @@ const FULL_AUDIT_MS = 6 * 3_600_000;
 const RECORD_BURST = 10;
 const RECORD_INTERVAL_MS = 30_000;
 
+/** The number of new objects that are remembered until the next audit. */
+const UNSEEN_MAX = 1_000;
+
 export interface AuditParts {
   readonly storage: ObjectStore;
   readonly keys: KeyMaker;
@@ -44,6 +48,10 @@ export class Audit {
   readonly #parts: AuditParts;
   /** Objects that this peer wrote and no manifest names yet, with the time of writing. */
   readonly #unrecorded = new Map<string, number>();
+  /** Objects that this peer wrote and no audit has seen yet, with the time of writing. */
+  readonly #unseen = new Map<string, number>();
+  /** The objects of the latest state at the last audit. Undefined if only the next audit can tell. */
+  #needed: readonly string[] | undefined;
   #auditedAt = -Infinity;
   #fullyAuditedAt = -Infinity;
   #isBusy = false;
@@ -64,6 +72,12 @@ export class Audit {
 
   written(key: string): void {
     this.#unrecorded.set(key, performance.now());
+    this.#unseen.set(key, performance.now());
+    // Audits may fail for days while uploads succeed.
+    if (this.#unseen.size > UNSEEN_MAX) {
+      this.#unseen.delete(this.#unseen.keys().next().value!);
+      this.#needed = undefined;
+    }
     this.#isBusy = true;
   }
 
@@ -78,6 +92,19 @@ export class Audit {
   }
 
   /**
+   * Whether the archive still has the objects that the last audit found and those written since. It takes one round trip,
+   * for a peer that has seconds left. Maintenance removes objects too, so only an audit can explain the answer false.
+   */
+  async isUnchanged(signal: AbortSignal): Promise<boolean> {
+    if (this.#needed === undefined) return false;
+    const expected = [...this.#needed, ...this.#unseen.keys()];
+    const prefixes = ["manifest/", "log/", "base/", "piece/"];
+    const listings = await Promise.all(prefixes.map((prefix) => listKeys(this.#parts.storage, prefix, signal)));
+    const listed = new Set(listings.flat());
+    return listings[0]!.length > 0 && expected.every((key) => listed.has(key));
+  }
+
+  /**
    * Audits the archive. `repaired` names lost objects that a backfill has made up for. Resolves to the missing objects;
    * those whose `untilMs` is Infinity need a backfill. Errors: those of {@link takeInventory}.
    */
@@ -86,7 +113,7 @@ export class Audit {
     const startedAt = performance.now();
     if (this.#unrecorded.size > 0) await this.record(signal);
     const allBases = startedAt - this.#fullyAuditedAt >= FULL_AUDIT_MS;
-    const inventory = await takeInventory(storage, { allBases, signal });
+    const inventory = await this.#takeInventory(allBases, signal);
     const { manifests, missing } = inventory;
     const manifest = { ...nextManifest(inventory, repaired, now()), clusterId };
     const isCurrent =
@@ -105,10 +132,25 @@ export class Audit {
     }
     // Credentials may lack the right to delete. That costs only space, and maintenance reports it.
     if (!isCurrent) await storage.remove(manifests.replaces, signal).catch(() => undefined);
+    this.#needed = [...manifest.objects, ...inventory.pieces];
     this.#auditedAt = startedAt;
     if (allBases) this.#fullyAuditedAt = startedAt;
     this.#isBusy = this.#unrecorded.size > 0;
     return missing.filter(({ key }) => !repaired.has(key));
+  }
+
+  /** New objects can be lost together with their manifest, as when the store's own disk was away. They are named again. */
+  async #takeInventory(allBases: boolean, signal: AbortSignal): Promise<Inventory> {
+    const { storage, keys } = this.#parts;
+    const isNew = (writtenAt: number): boolean => performance.now() - writtenAt < REPLACED_KEPT_MS;
+    const unseen = [...this.#unseen];
+    const inventory = await takeInventory(storage, { allBases, signal });
+    const named = new Set([...inventory.contents.log.map(({ key }) => key), ...inventory.manifests.objects]);
+    const objects = unseen.filter(([key, writtenAt]) => isNew(writtenAt) && !named.has(key)).map(([key]) => key);
+    if (objects.length > 0) await writeManifest(storage, keys, { objects }, signal);
+    this.#needed = undefined;
+    for (const [key] of unseen) this.#unseen.delete(key);
+    return objects.length === 0 ? inventory : takeInventory(storage, { allBases, signal });
   }
 }
 

@@ -10,6 +10,7 @@ import { hasReplica } from "../backup/restore-target.ts";
 import { backupSlots, errorOf, runInBackupThread } from "../backup/run-backup.ts";
 import type { LogLine } from "../base/monitoring/log.ts";
 import type { Authorities } from "../base/network/trusted-authorities.ts";
+import { writeRestoredMark } from "./archive-mark.ts";
 import type { ProbeReport } from "./archive-messages.ts";
 import { openObjectStore } from "./object-store/open-object-store.ts";
 import type { ProbeArchive, ProbedArchive } from "./open-archive.ts";
@@ -84,6 +85,8 @@ async function restore(url: string, archive: ProbedArchive | undefined, parts: S
   const { documents, sinceMs } = await backupSlots.run(() =>
     runInBackupThread<RestoredArchive>(job, { onProgress }, parts.authorities.extra),
   );
+  // The archive may be unmounted before the peer first writes to it.
+  writeRestoredMark(folder, archive.url, archive.id);
   log({ level: "info", message: "restored from the archive", fields: { ...fields, ...documents } });
   if (sinceMs !== undefined) return;
   log({ level: "warn", message: "the archive had no complete copy; documents may be missing", fields });

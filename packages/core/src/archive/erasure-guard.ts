@@ -8,20 +8,21 @@
  * 2. An upload that arrives within a fraction of that pause after its rows were read is found by that search.
  * 3. Any slower upload lists the notes after it has arrived, and repeats itself without what they cover. A note that it
  *    misses was written after its arrival, so the eraser's next search finds the object.
- * 4. That listing may fail, or the writer may stop before it. Maintenance therefore applies every note to the recent
- *    objects before it removes the note (`eraseNoted`).
+ * 4. That listing may fail, or the writer may stop before it. Maintenance therefore applies every note to the
+ *    objects before it removes the note (`eraser.ts`).
  */
 import { hash } from "node:crypto";
 import { isAlive, YarrowError } from "@yarrow/protocol";
 import type { DocumentKey, Incarnation } from "@yarrow/protocol";
 import { decodeFence, encodeFence, MERGED_LIMITS, scanUpdate } from "@yarrow/replica";
+import { forEachConcurrently } from "../base/concurrency/concurrently.ts";
 import { DEFAULT_DELAYS } from "../base/time/delays.ts";
 import { encodeObject } from "./archive-object.ts";
 import { createRow, KEY_DIGITS } from "./archive-row.ts";
 import type { ArchiveRow } from "./archive-row.ts";
 import { listKeys } from "./contents.ts";
 import { NAME_HASH_DIGITS, noteKey, readNoteKey } from "./keys.ts";
-import type { ErasureNote } from "./keys.ts";
+import type { ErasedRange, ErasureNote } from "./keys.ts";
 import type { ObjectStore, UploadHints } from "./object-store/object-store.ts";
 
 const DAY_MS = 24 * 3_600_000;
@@ -66,7 +67,7 @@ export class ErasureGuard {
   /** The notes of the last few days that this guard has written or listed, by document and object key. */
   readonly #notes = new Map<DocumentKey, Map<string, ErasureNote>>();
   /** The notes that it knows to be in the archive. */
-  readonly #stored = new WeakSet<ErasureNote>();
+  #stored = new WeakSet<ErasureNote>();
   readonly #uploads = new Map<Promise<number>, readonly ArchiveRow[]>();
 
   constructor(storage: ObjectStore, options: GuardOptions = {}) {
@@ -93,19 +94,25 @@ export class ErasureGuard {
     };
   }
 
-  /** Writes the notes of an erasure, and waits for this guard's uploads that hold its content. */
-  async announce({ name, end, also }: Erased, signal?: AbortSignal): Promise<void> {
-    this.#forgetOld();
+  /** Writes the notes of erasures, and waits for this guard's uploads that hold their content. */
+  async announce(erasures: readonly Erased[], signal?: AbortSignal): Promise<void> {
     const dayMs = this.#now() - (this.#now() % DAY_MS);
-    const singles = also.filter((one) => one >= end).map((one) => ({ from: one, until: one + 1 }));
-    const ranges = end === 0 ? singles : [{ from: 0, until: end }, ...singles];
-    for (const range of ranges) {
-      const note = this.#remember({ dayMs, nameHash: hashOf(name), ...range });
-      if (!this.#stored.has(note)) await this.#storage.put(noteKey(note), Buffer.from("\n"), signal);
-      this.#stored.add(note);
-    }
-    const holding = [...this.#uploads].filter(([, rows]) => rows.some((row) => row.name === name && this.covers(row)));
+    const notes = erasures.flatMap(rangesOf).map((range) => this.#remember({ dayMs, ...range }));
+    const stored = this.#stored;
+    await forEachConcurrently(notes, async (note) => {
+      if (!stored.has(note)) await this.#storage.put(noteKey(note), Buffer.from("\n"), signal);
+      stored.add(note);
+    });
+    const names = new Set(erasures.map(({ name }) => name));
+    const holding = [...this.#uploads].filter(([, rows]) =>
+      rows.some((row) => names.has(row.name) && this.covers(row)),
+    );
     await Promise.allSettled(holding.map(([upload]) => upload));
+  }
+
+  /** Call it when another archive has taken the place, which has none of the notes. */
+  forgetStored(): void {
+    this.#stored = new WeakSet();
   }
 
   /** Lists the archive's notes, and applies them to all further uploads. */
@@ -160,6 +167,12 @@ export class ErasureGuard {
       if (notes.size === 0) this.#notes.delete(document);
     }
   }
+}
+
+export function rangesOf({ name, end, also }: Erased): ErasedRange[] {
+  const nameHash = hashOf(name);
+  const singles = also.filter((one) => one >= end).map((one) => ({ nameHash, from: one, until: one + 1 }));
+  return end === 0 ? singles : [{ nameHash, from: 0, until: end }, ...singles];
 }
 
 export function documentKeyOf({ nameHash }: ErasureNote): DocumentKey {

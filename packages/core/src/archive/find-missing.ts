@@ -28,6 +28,8 @@ export interface Inventory {
   readonly contents: Contents;
   /** The log objects and bases that the newest bases list. */
   readonly held: ReadonlySet<string>;
+  /** The pieces of the newest bases. */
+  readonly pieces: readonly string[];
   readonly missing: readonly MissingObject[];
 }
 
@@ -99,7 +101,8 @@ async function check(storage: ObjectStore, allBases: boolean, signal: AbortSigna
     found.push({ key: ALL_MANIFESTS, fromMs: 0, untilMs: Infinity });
   }
   const retained = found.filter(({ untilMs }) => untilMs > (contents.sinceMs ?? 0));
-  return { manifests, contents, held, missing: [...new Map(retained.map((one) => [one.key, one])).values()] };
+  const pieces = [...newest.values()].flatMap((base) => base.pieces.map(({ key }) => key));
+  return { manifests, contents, held, pieces, missing: [...new Map(retained.map((one) => [one.key, one])).values()] };
 }
 
 /** A log object or base is needed from its first change until the first base that includes it. */

@@ -7,6 +7,7 @@
  *   piece/WRITTEN-PEER-BOOT-NUMBER                           part of a base
  *   manifest/WRITTEN-PEER-BOOT-NUMBER                        a list of objects that must exist
  *   erased/DAY-NAME-FROM-UNTIL                               a note that these incarnations of a name are erased
+ *   searched/NAME-FROM-UNTIL                                 a record that all objects have been searched for them
  *   about/cluster-ID                                         the cluster that owns the archive
  *   about/id-ID                                              tells this archive from another one in the same place
  *   about/since-TIME-PEER                                    the earliest time that can be restored
@@ -25,6 +26,8 @@ export const KEEP_DELETED_KEY = "about/keep-deleted";
 
 /** A log object is not merged until it is this old, so that other peers can deduplicate against it first. */
 export const MERGED_AFTER_MS = 2 * 60_000;
+/** How long merged objects are kept, so that a concurrent listing sees either them or their replacement. */
+export const REPLACED_KEPT_MS = 5 * 60_000;
 
 /** Ends the BOOT part of keys written by releases that keep manifests. Older releases accept it as part of BOOT. */
 const TRACKED = "_m";
@@ -64,13 +67,16 @@ export interface PieceObject {
   readonly writer: string;
 }
 
-/** Peers that erase the same content on the same day write the same note. Releases before 0.14.0 ignore notes. */
-export interface ErasureNote {
-  readonly dayMs: number;
+export interface ErasedRange {
   readonly nameHash: string;
   readonly from: Incarnation;
   /** Exclusive. */
   readonly until: Incarnation;
+}
+
+/** Peers that erase the same content on the same day write the same note. Releases before 0.14.0 ignore notes. */
+export interface ErasureNote extends ErasedRange {
+  readonly dayMs: number;
 }
 
 /** Generates unique object keys for one run of a peer. */
@@ -124,6 +130,10 @@ export function clusterKey(id: ClusterId): string {
   return `about/cluster-${id}`;
 }
 
+export function idKey(id: string): string {
+  return `about/id-${id}`;
+}
+
 /** Returns a key that sorts before every log object written at or after the time. */
 export function logFrom(writtenMs: number): string {
   return `log/${digits(Math.max(0, writtenMs))}`;
@@ -158,6 +168,11 @@ export function readPieceKey(key: string): PieceObject | undefined {
 
 export function noteKey({ dayMs, nameHash, from, until }: ErasureNote): string {
   return `erased/${digits(dayMs)}-${nameHash}-${from}-${until}`;
+}
+
+/** Never removed. Releases before 0.15.0 ignore it. */
+export function searchedKey({ nameHash, from, until }: ErasedRange): string {
+  return `searched/${nameHash}-${from}-${until}`;
 }
 
 export function readNoteKey(key: string): ErasureNote | undefined {

@@ -12,10 +12,10 @@ import { isBaseDue } from "./base-schedule.ts";
 import { listAbout, listContents, sourcesAt } from "./contents.ts";
 import type { Contents } from "./contents.ts";
 import type { DeletionWindow } from "./deleted-content.ts";
-import { eraseNoted } from "./erase-archived.ts";
+import { Eraser } from "./eraser.ts";
 import { ErasureGuard } from "./erasure-guard.ts";
 import type { GuardedJob } from "./erasure-guard.ts";
-import { MERGED_AFTER_MS } from "./keys.ts";
+import { MERGED_AFTER_MS, REPLACED_KEPT_MS } from "./keys.ts";
 import type { KeyMaker, LogObject } from "./keys.ts";
 import { writeManifest } from "./manifest.ts";
 import { chooseMerges, mergeLog } from "./merge-log.ts";
@@ -40,9 +40,6 @@ const PRESENT_MS = 10 * 60_000;
 /** How far back a sweep looks for the pieces of interrupted bases. Higher: it reads more bases. */
 const SWEPT_PIECES_MS = 7 * 24 * 3_600_000;
 
-/** How long merged objects are kept, so that a concurrent listing sees either them or their replacement. */
-const REPLACED_KEPT_MS = 5 * 60_000;
-
 /** The spaces of a process start together, so their rounds would coincide. Each holds several objects in memory. */
 const rounds = new Slots(4, RETRY_MS);
 /** A slow round makes way for others, and on a slow line all are slow. This bounds their memory. */
@@ -57,6 +54,8 @@ export interface MaintenanceParts {
   readonly historyMs?: number | undefined;
   /** The guard of this peer's other uploads and its erasures. */
   readonly guard?: ErasureGuard;
+  /** The eraser that uses this guard. */
+  readonly eraser?: Eraser;
   readonly turnMs?: number;
   readonly written: (object: WrittenObject) => void;
   /** Returns ms since the Unix epoch. */
@@ -70,6 +69,7 @@ export class Maintenance {
   /** Objects that have been merged and await deletion, with the time of the merge. */
   readonly #replaced = new Map<string, number>();
   readonly #guard: ErasureGuard;
+  readonly #eraser: Eraser;
   /** Since when this peer has left every round to others. */
   #deferredSinceMs: number | undefined;
   /** Undefined before the first sweep, and after a round that failed. */
@@ -78,6 +78,7 @@ export class Maintenance {
   constructor(parts: MaintenanceParts) {
     this.#parts = parts;
     this.#guard = parts.guard ?? new ErasureGuard(parts.storage, { now: parts.now });
+    this.#eraser = parts.eraser ?? new Eraser(this.#guard);
   }
 
   /**
@@ -143,7 +144,7 @@ export class Maintenance {
   /** Removes what interrupted work has left behind: erased content that arrived late, and pieces without a base. */
   async #sweep(storage: ObjectStore, { bases }: Contents, signal: AbortSignal): Promise<void> {
     const nowMs = this.#parts.now();
-    await eraseNoted(storage, this.#guard, nowMs, signal);
+    await this.#eraser.sweep(storage, nowMs, signal);
     const removal = { nowMs, writtenSinceMs: nowMs - SWEPT_PIECES_MS, expired: new Set<string>() };
     if (bases.length > 0) await removeUnusedPieces(storage, removal, signal);
     this.#sweptMs = nowMs;

@@ -34,6 +34,8 @@ export interface ProbeArchive {
 export interface ProbedArchive {
   readonly url: string;
   readonly clusterId: ClusterId | undefined;
+  /** One of the archive's ids, if it has any. */
+  readonly id: string | undefined;
   readonly hasData: boolean;
 }
 
@@ -59,7 +61,7 @@ export async function probeArchive({ url, timeoutMs }: ProbeArchive): Promise<Pr
   const archive = await findArchive(await openObjectStore(url), signal);
   if (archive === undefined) return undefined;
   const { storage, contents, clusterId } = archive;
-  return { url: storage.url, clusterId, hasData: contents.log.length + contents.bases.length > 0 };
+  return { url: storage.url, clusterId, id: contents.ids[0], hasData: contents.log.length + contents.bases.length > 0 };
 }
 
 /**

@@ -19,6 +19,7 @@ import type { Deadline, Scheduler } from "../base/time/scheduler.ts";
 import type { ArchiveOptions, ArchiveStatus } from "../api/archive.ts";
 import { reserveArchiveSyncs } from "../store/durability/sync-pool.ts";
 import type { ArchiveCommand, ArchiveReport, ArchiveSetup, ArchiveState, ProbeReport } from "./archive-messages.ts";
+import { isFolder } from "./object-store/pinned-store.ts";
 import type { ProbeArchive } from "./open-archive.ts";
 
 /**
@@ -27,9 +28,14 @@ import type { ProbeArchive } from "./open-archive.ts";
  */
 const ARCHIVE_HOLD_MS = 24 * 3_600_000;
 const FLUSH_POLL_MS = 100;
+/** The pause between two checks of a hand-over that waits for its archive to return. */
+const CHECK_AGAIN_MS = 1_000;
 const RESTART_MS = 5_000;
 /** How long an erasure waits for the archive. */
 const ERASING_MS = 30_000;
+
+const REPLACED =
+  "the archive was emptied, unmounted or replaced, and this peer fills a new one in its place; if that is a folder, mount it again, or restart the peer to accept the new archive";
 
 export interface PeerArchiveParts {
   readonly store: Pick<Store, "readPhase">;
@@ -72,6 +78,8 @@ export class PeerArchive {
   #maintenanceFailure: string | undefined;
   #delay: string | undefined;
   #isClosed = false;
+  /** The number of checks that hand-overs have asked for. */
+  #checks = 0;
   /** Listeners for documents that have been erased from the archive. */
   readonly #erasing = new Set<(name: string, objects: number) => void>();
 
@@ -113,7 +121,7 @@ export class PeerArchive {
 
   /**
    * Erases a document from the archive, and resolves to the number of objects that contained it. Resolves to undefined
-   * if the object store is too slow or unreachable; the erasure then completes in the background.
+   * if the object store is too slow or unreachable, or its folder may be unmounted; the erasure then completes in the background.
    */
   async erase(name: string, signal: AbortSignal): Promise<number | undefined> {
     const deadline = new AbortController();
@@ -125,7 +133,8 @@ export class PeerArchive {
     });
     this.#tenancy?.send({ kind: "erase", name });
     try {
-      return await unlessAborted(erased, deadline.signal);
+      const objects = await unlessAborted(erased, deadline.signal);
+      return this.#state?.isReplacement === true && isFolder(this.#parts.options) ? undefined : objects;
     } catch {
       signal.throwIfAborted();
       return undefined;
@@ -151,6 +160,28 @@ export class PeerArchive {
     }
   }
 
+  /** Like {@link flush}, and then checks that the uploads have reached the archive that a restore would find. */
+  async confirm(signal: AbortSignal): Promise<void> {
+    for (;;) {
+      await this.flush(signal);
+      const number = ++this.#checks;
+      while (this.#state?.checked !== number) {
+        // Repeated, because the archiver may have started again.
+        this.#tenancy?.send({ kind: "check", number });
+        await sleep(FLUSH_POLL_MS, undefined, { signal });
+      }
+      if (this.unconfirmed() === undefined) return;
+      await sleep(CHECK_AGAIN_MS, undefined, { signal });
+    }
+  }
+
+  /** What keeps {@link confirm} from resolving. */
+  unconfirmed(): string | undefined {
+    const { isReplacement = false, checked = 0 } = this.#state ?? {};
+    if (isReplacement && isFolder(this.#parts.options)) return "in a folder that has been emptied or unmounted";
+    return this.pending() ?? (checked < this.#checks ? "being checked" : undefined);
+  }
+
   /** What is left to do. An isolated copy archives nothing, however long the caller waits. */
   pending(): string | undefined {
     if (this.#parts.store.readPhase() === "apart") return undefined;
@@ -174,7 +205,7 @@ export class PeerArchive {
     try {
       const setup = { ...options, folder, historyMs, logVersion: this.#logVersion, delays: delays.archive };
       this.#tenancy = joinArchiveThread(authorities, setup, onReport);
-      if (/^file:/i.test(options.url)) void this.#tenancy.ended.then(reserveArchiveSyncs());
+      if (isFolder(options)) void this.#tenancy.ended.then(reserveArchiveSyncs());
       void this.#tenancy.ended.then(({ failure }) => this.#ended(failure));
     } catch (error) {
       // The system may be out of threads for the moment.
@@ -204,6 +235,11 @@ export class PeerArchive {
       const { objects, example } = report;
       const hint = "Check the bucket for lifecycle rules that expire objects, and use --archive-keep instead.";
       log({ level: "error", message: "objects are missing from the archive", fields: { objects, example, hint } });
+    } else if (report.kind === "replaced") {
+      log({ level: "warn", message: "the archive was emptied, unmounted or replaced; filling it again", fields: {} });
+    } else if (report.kind === "returned") {
+      const message = "the earlier archive has returned; uploading what it lacks and repeating the erasures";
+      log({ level: "info", message, fields: {} });
     } else if (report.kind === "repaired") {
       log({ level: "info", message: "uploaded the documents that were missing from the archive", fields: {} });
     } else if (report.kind === "delay") {
@@ -218,13 +254,18 @@ export class PeerArchive {
     this.#updateProblem();
   }
 
-  /** The most serious reason why the archive is not doing its job. */
+  /** The most serious reason why the archive is not doing its job, and whether erasures are overdue. */
   #failure(): string | undefined {
     const name = this.#parts.peers.length === 0 ? this.#state?.notRestored : undefined;
     const notRestored =
       name &&
       `the archive holds documents that this peer lacks, such as ${JSON.stringify(name)}; restore the archive into an empty folder and link the two peers`;
-    return this.#threadFailure ?? notRestored ?? this.#state?.failure ?? this.#delay ?? this.#maintenanceFailure;
+    const { failure, isReplacement = false, overdueErasures = 0 } = this.#state ?? {};
+    const replaced = isReplacement ? REPLACED : undefined;
+    const reason = this.#threadFailure ?? notRestored ?? failure ?? this.#delay ?? replaced ?? this.#maintenanceFailure;
+    if (overdueErasures === 0) return reason;
+    const overdue = `erasures are overdue, so the archive may still hold erased content (documents: ${overdueErasures})`;
+    return reason === undefined ? overdue : `${reason}; ${overdue}`;
   }
 
   #updateProblem(): void {

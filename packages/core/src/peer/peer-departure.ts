@@ -53,7 +53,7 @@ export class Departure {
     services.features.queue.leave();
     services.sessions.turnAway();
     // The last pass reports the failure.
-    this.#firstPass = this.#pass().catch(() => undefined);
+    this.#firstPass = this.#pass("first").catch(() => undefined);
     this.drained = this.#within(DRAIN_SHARE, Promise.all([services.drain(), parts.listener.answerRequests()]));
   }
 
@@ -103,7 +103,7 @@ export class Departure {
       await features.uploads.interrupt();
       // While writes are ended, no upload can add a piece, and none can be removed.
       const hasPieces = features.uploads.hasPieces;
-      await this.#pass();
+      await this.#pass("last");
       await features.queue.finish("lineage");
       if (features.queue.unsaved === undefined && !hasPieces) return;
       await sleep(POLL_MS, undefined, { signal });
@@ -117,16 +117,17 @@ export class Departure {
   }
 
   /** Resolves when everything that is committed now is stored elsewhere. */
-  async #pass(): Promise<void> {
+  async #pass(pass: "first" | "last"): Promise<void> {
     const { signal } = this.#deadline;
-    if (this.#archive !== undefined) return this.#passToArchive(this.#archive);
+    if (this.#archive !== undefined) return this.#passToArchive(this.#archive, pass);
     this.#isAskingWriters = true;
     await this.#running.services.requests.ask<HandedOver>((request) => ({ type: "hand-over", request }), { signal });
     this.#isAskingWriters = false;
   }
 
-  async #passToArchive(archive: PeerArchive): Promise<void> {
-    await archive.flush(this.#deadline.signal);
+  async #passToArchive(archive: PeerArchive, pass: "first" | "last"): Promise<void> {
+    const { signal } = this.#deadline;
+    await (pass === "first" ? archive.flush(signal) : archive.confirm(signal));
     const names = this.#running.parts.store.listPendingNames();
     if (names.length > 0) throw new Error(`an archive cannot store the pending updates of ${describeNames(names)}`);
   }
@@ -143,7 +144,7 @@ export class Departure {
 
   #describe(): string {
     const { parts, services, peer } = this.#running;
-    const archiving = this.#archive?.pending();
+    const archiving = this.#archive?.unconfirmed();
     if (archiving !== undefined) return `the archive is still ${archiving}`;
     const { links, background = [] } = peer.status();
     const { unsaved } = services.features.queue;

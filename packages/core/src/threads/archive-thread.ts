@@ -50,6 +50,7 @@ async function archive(tenant: Tenant<ArchiveSetup, ArchiveCommand, ArchiveRepor
   });
   tenant.onCommand((command) => {
     if (command.kind === "hurry") return hurry(command.retries);
+    if (command.kind === "check") return archiver?.check(command.number);
     if (archiver === undefined) erasures.push(command.name);
     else archiver.erase([command.name]);
   });

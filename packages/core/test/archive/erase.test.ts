@@ -107,7 +107,7 @@ it.each([
 
   const deletion = createRow({ name: "private", incarnation: 2, arrivedMs: startMs + 60_000 });
   await storage.put(keys.log([deletion]), encodeObject([deletion]));
-  expect(await eraseFrom(storage, await listContents(storage), "private", "deletion")).toBe(objects + left);
+  expect(await eraseFrom(storage, "private", "deletion")).toBe(objects + left);
   await maintenance.turn(signal);
   expect(storage.objects.size).toBeGreaterThan(objects + 1 + left);
   const reader = new ArchiveReader(storage);
@@ -128,7 +128,7 @@ it("[ARC10] all clients of an erased document stay fenced when its objects are m
   });
   rows.push(createRow({ name: "private", incarnation: 2, arrivedMs: 2 }));
   await storage.put(keys.log(rows), encodeObject(rows));
-  await eraseFrom(storage, await listContents(storage), "private", "deletion");
+  await eraseFrom(storage, "private", "deletion");
   const { log } = await listContents(storage);
   await mergeLog(new ArchiveReader(storage), keys, log, () => undefined, new AbortController().signal);
   await storage.remove(log.map(({ key }) => key));

@@ -56,7 +56,7 @@ async function archiveWithSecret() {
 async function erase(archive, storage = archive.storage, name = "private") {
   await archive.upload({ name, incarnation: 2 });
   const guard = new ErasureGuard(storage, { now: () => archive.nowMs });
-  return eraseFrom(storage, await listContents(storage), name, "deletion", [], { guard });
+  return eraseFrom(storage, name, "deletion", guard);
 }
 
 /** Both passes of an erasure, and the time after them. */
@@ -146,8 +146,8 @@ it("[ARC24] a note spares the next incarnation of its name", async () => {
 
 it("[ARC11] an erasure is repeated until a later pass finds nothing", () => {
   const last = { name: "private", dueMs: 0, isLast: true };
-  expect(afterDoing([last], last, 1, 600)).toEqual([{ ...last, dueMs: 600 }]);
-  expect(afterDoing([last], last, 0, 600)).toEqual([]);
+  expect(afterDoing([last], new Set([last]), new Map([["private", 1]]), 600)).toEqual([{ ...last, dueMs: 600 }]);
+  expect(afterDoing([last], new Set([last]), new Map(), 600)).toEqual([]);
 });
 
 it.each([1, 3, 8])(

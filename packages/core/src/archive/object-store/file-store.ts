@@ -5,7 +5,7 @@
  * Invariants
  * 1. A file gets its final name only after its bytes are synced, and `put` resolves only after the name is synced too.
  * 2. No call blocks the process or waits forever, even if a file server disappears. An operation that timed out may
- *    still finish, which is harmless because a retry writes the same bytes.
+ *    still finish, and so undo an erasure's rewrite. The sweep of notes finds that (`../eraser.ts`).
  * 3. Memory use does not grow with the number of files.
  * 4. Any peer may delete a partial file at any time, because it cannot tell a leftover from another peer's upload. An
  *    upload that loses its file starts again.

@@ -4,7 +4,7 @@
  */
 import { YarrowError } from "@yarrow/protocol";
 import type { Entry } from "./list-folders.ts";
-import type { ObjectStore } from "./object-store.ts";
+import type { ObjectStore, UploadHints } from "./object-store.ts";
 
 export interface Pin {
   /** Whether the archive is in its place. `hasMissed` is set if the call that asks has found nothing. */
@@ -38,8 +38,8 @@ export class PinnedStore implements ObjectStore {
     this.#pin = pin;
   }
 
-  put(key: string, bytes: Uint8Array, signal?: AbortSignal): Promise<void> {
-    return this.#checked(() => this.#storage.put(key, bytes, signal), signal);
+  put(key: string, bytes: Uint8Array, signal?: AbortSignal, hints?: UploadHints): Promise<void> {
+    return this.#checked(() => this.#storage.put(key, bytes, signal, hints), signal);
   }
 
   /** An object that exists needs no check, because no other archive has its key. */
