@@ -24,6 +24,7 @@ import {
   HTTP_ANSWER_MS,
   HTTP_BODY_BYTES_MAX,
   HTTP_POLL_MS,
+  HTTP_PROGRESS_MS,
   HTTP_WINDOWS,
   WITHDRAWN_TICKS,
   WITHDRAWN_TICK_MS,
@@ -103,6 +104,7 @@ class HttpTransport implements Transport {
   connection: SharedConnection | undefined;
   bufferedAmount = 0;
   readonly windows = HTTP_WINDOWS;
+  readonly progressMs = HTTP_PROGRESS_MS;
   readonly #key: Buffer;
   readonly #forget: () => void;
   readonly #next = { send: 0, receive: 0 };

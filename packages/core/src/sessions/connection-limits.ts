@@ -15,8 +15,10 @@ export const UNREAD_REFUSALS_MAX: number = CHANNELS_MAX;
 export const IDLE_CONNECTIONS_MAX = 1_000;
 /** A connection without an open document is closed after this time. */
 export const IDLE_CONNECTION_MS = 30_000;
-/** While a batch is arriving, its client is told so at this interval. Clients wait 2 s for a sign of life. */
+/** While a batch is arriving, its client is told so at this interval. Clients wait 3 s for a sign of life. */
 export const PROGRESS_MS = 1_000;
+/** Over HTTP, each such message costs the upload the headers of a poll. */
+export const HTTP_PROGRESS_MS = 1_500;
 /** An answer to a poll is sized so that the next poll comes after this time. Clients wait 3 s during a download. */
 export const HTTP_ANSWER_MS = 2_000;
 /** The size of the first answer, and the least to which it shrinks. */

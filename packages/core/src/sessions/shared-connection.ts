@@ -52,6 +52,8 @@ export interface Transport {
   readonly bufferedAmount: number;
   /** See `Multiplexer.windows`. */
   readonly windows?: number;
+  /** Default {@link PROGRESS_MS}. */
+  readonly progressMs?: number;
   send(bytes: Uint8Array): void;
   close(): void;
 }
@@ -143,7 +145,8 @@ export class SharedConnection {
     if (!this.hasSessions) return false;
     this.#traffic.bytesRead += bytes;
     this.#arrivedBytes += bytes;
-    if (performance.now() - this.#acknowledgedAt < PROGRESS_MS || !isSending(this.#arrivedBytes, PROGRESS_MS))
+    const { progressMs = PROGRESS_MS } = this.#transport;
+    if (performance.now() - this.#acknowledgedAt < progressMs || !isSending(this.#arrivedBytes, progressMs))
       return false;
     this.#write(EMPTY_ACK);
     return true;
