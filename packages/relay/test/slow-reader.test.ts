@@ -199,6 +199,18 @@ describe("a slow reader", () => {
     expect(desk.relay.counts()).toMatchObject({ sessions: 1, congested: 0 });
   });
 
+  it("[REL30] is closed only 30 s after it was last seen to read", () => {
+    const desk = new Desk();
+    typedAt(desk);
+    desk.step(congested);
+    for (let time = 0; time < 5; time++) {
+      expect(desk.pass(20_000).closes).toEqual([]);
+      desk.step({ type: "session-reading", session: 2 });
+    }
+    expect(desk.pass(29_999).closes).toEqual([]);
+    expect(desk.pass(1).closes).toMatchObject([{ session: 2, code: 1013 }]);
+  });
+
   it("[REL30] is given more time when it was sent a large document, a second for each 256 KiB", () => {
     const desk = new Desk();
     const writer = new Writer();

@@ -1,20 +1,13 @@
 /** The documents' rows of the table of lines. Every client has short tokens. */
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import * as Y from "yjs";
 import { Channel } from "@yarrow/core/src/sessions/channel.ts";
 import { LONG, sweep } from "@yarrow/testing/rounds";
 import { TRANSPORTS, startClient, textOf } from "../clients.ts";
 import { loadPrevious } from "../previous-release.ts";
 import { Line } from "./line.ts";
-import { LINES_AND_TRANSPORTS, SLOW, TOKEN_MS, noise, startRow, tokenFor, watchDrops } from "./table.ts";
+import { LINES_AND_TRANSPORTS, SLOW, TOKEN_MS, noise, startRow, storePicture, tokenFor, watchDrops } from "./table.ts";
 
 const HOUR_MS = 3_600_000;
-
-async function store(peer, name: string, bytes: number): Promise<void> {
-  const doc = new Y.Doc();
-  doc.getMap().set("picture", noise(bytes));
-  await peer.importUpdate(name, Y.encodeStateAsUpdate(doc));
-}
 
 const paste = (note, bytes: number) => note.doc.getMap().set("picture", noise(bytes));
 const isConnected = ({ state }) => state.connection === "connected";
@@ -33,7 +26,7 @@ describe.each(sweep(LINES_AND_TRANSPORTS))("on a $name line, over $transport", (
 
   it("[LINE340] [AUT340] a large document opens, and crosses once", async () => {
     const { peer, device, until } = await startRow();
-    await store(peer, "note", bytes);
+    await storePicture(peer, "note", bytes);
     const { line, client } = await device(options);
     const note = client.open("note");
     await until(() => note.state.loaded);
@@ -55,7 +48,7 @@ describe.each(sweep(LINES_AND_TRANSPORTS))("on a $name line, over $transport", (
   it("[LINE340] twenty documents open together, and cross once", LONG, async () => {
     const { peer, device, until } = await startRow();
     const names = Array.from({ length: 20 }, (_, index) => `note-${index}`);
-    for (const name of names) await store(peer, name, bytes / names.length);
+    for (const name of names) await storePicture(peer, name, bytes / names.length);
     const { line, client } = await device(options);
     const notes = names.map((name) => client.open(name));
     await until(() => notes.every(({ state }) => state.loaded));
@@ -78,7 +71,7 @@ describe.each(sweep(TRANSPORTS))("over %s", (transport) => {
 
   it("[REL30] a document that congests its session for minutes opens", LONG, async () => {
     const { peer, device, until } = await startRow();
-    await store(peer, "note", 3_000_000);
+    await storePicture(peer, "note", 3_000_000);
     const { line, client } = await device({ ...options, kbits: 256 });
     const note = client.open("note");
     await until(() => note.state.loaded);
@@ -156,4 +149,16 @@ it("[LINE341] a document that is closed right after a paste still sends it", asy
   client.close();
   await until(() => peer.show("note"));
   expect((await peer.show("note")).roots.body.value).toHaveLength(50_000);
+});
+
+it("[WEB340] a connection that is slow to open is given up with its document", async () => {
+  const { device, pass, until } = await startRow();
+  const { line, client } = await device(SLOW);
+  line.isDead = true;
+  const note = client.open("note");
+  await until(() => note.state.error);
+  client.close();
+  const requests = [...line.requests];
+  await pass(20_000);
+  expect(line.requests).toEqual(requests);
 });

@@ -5,6 +5,7 @@
  */
 import { randomBytes } from "node:crypto";
 import { vi } from "vitest";
+import * as Y from "yjs";
 import type { PeerOptions } from "@yarrow/core/src/api/options.ts";
 import { nextTurn } from "@yarrow/core/src/base/time/background.ts";
 import { lookUp } from "@yarrow/core/src/settling/replicas.ts";
@@ -29,9 +30,15 @@ export const tokenFor = (lifeMs = TOKEN_MS, access = "write") => `ann.${access}.
 /** Content that no compression shrinks. */
 export const noise = (bytes: number) => new Uint8Array(randomBytes(bytes));
 
-function authorize({ token }) {
+export function authorize({ token }) {
   const [user, access, until] = token.split(".");
   return { user, access, until: Number(until) };
+}
+
+export async function storePicture(peer, name: string, bytes: number): Promise<void> {
+  const doc = new Y.Doc();
+  doc.getMap().set("picture", noise(bytes));
+  await peer.importUpdate(name, Y.encodeStateAsUpdate(doc));
 }
 
 /** Starts the fake clock and a peer. From then on, wait only with `pass`, `until` and `finish`, which advance the clock. */

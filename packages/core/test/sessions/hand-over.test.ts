@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { HocuspocusProvider, HocuspocusProviderWebsocket } from "@hocuspocus/provider";
 import { seenMarks } from "@yarrow/replica";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { WebSocket } from "ws";
 import * as Y from "yjs";
 import { LONG, sweep } from "@yarrow/testing/rounds";
@@ -17,6 +17,8 @@ import {
   textOf,
   useTransport,
 } from "@yarrow/client/test/clients.ts";
+import { HAND_OVER_MS_MAX } from "../../src/sessions/connection-limits.ts";
+import { HandOver } from "../../src/sessions/hand-over.ts";
 import { useIndexedDb } from "../indexed-db.ts";
 import { startLine, startPeer, until } from "../peers.ts";
 import { ProviderSocket } from "../provider-socket.ts";
@@ -352,4 +354,19 @@ describe.each(sweep(TRANSPORTS))("Yarrow's client, over %s", (transport) => {
       .poll(async () => (await indexedDB.databases()).filter(({ name }) => name.includes(offline)))
       .toEqual([]);
   });
+});
+
+it("[LINE340] a hand-over goes on for as long as its edits are arriving", async () => {
+  vi.useFakeTimers();
+  let bytesRead = 0;
+  const close = vi.fn<(code: number) => void>();
+  const session = { writer: () => ({ name: "a" }), send() {}, ping() {}, bytesRead: () => bytesRead, close };
+  const handOver = new HandOver({ seen: async () => Uint8Array.of(0) }, session, "deleted");
+  onTestFinished(() => handOver.end());
+  for (const bytes of [4_800_000, 4_800_000, 1_000]) {
+    expect(close).not.toHaveBeenCalled();
+    bytesRead += bytes;
+    await vi.advanceTimersByTimeAsync(HAND_OVER_MS_MAX);
+  }
+  expect(close.mock.calls).toEqual([[1013, expect.any(String)]]);
 });

@@ -8,8 +8,11 @@ import { Listener } from "../../src/server/listener.ts";
 import {
   SESSION_ALIVE_BYTES_PER_SECOND,
   SESSION_CONGESTED_BYTES,
+  SESSION_DRAIN_BYTES_PER_SECOND,
+  SESSION_DRAIN_MS,
   SESSION_FRAME_BYTES_MAX,
 } from "../../src/base/limits.ts";
+import { nextTurn } from "../../src/base/time/background.ts";
 import { SessionSockets } from "../../src/sessions/session-sockets.ts";
 import { truncateReason } from "../../src/base/network/web-sockets.ts";
 
@@ -154,6 +157,30 @@ describe("SessionSockets", () => {
     expect(counters.sessionsCongested).toBe(1);
     client.resume();
     await expect.poll(() => count("session-drained")).toBe(1);
+  });
+
+  it("[REL30] reports a congested session that reads, and cuts it off once it only sends", async () => {
+    const { sessions, connect, count, counters } = await createRig(3_600_000);
+    const opened = vi.spyOn(sessions, "open");
+    const { client, id } = await connect();
+    client.pause();
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "setInterval", "clearInterval"] });
+    sessions.send([id], buildBinaryFrame(new Uint8Array(30 * 2 ** 20)));
+    sessions.flush();
+    const waitMs = SESSION_DRAIN_MS + (opened.mock.lastCall[1].writableLength / SESSION_DRAIN_BYTES_PER_SECOND) * 1_000;
+    const { _socket: socket } = client;
+    // The system's buffers hold less than this, so the peer must have written more.
+    while (socket.bytesRead < 12 * 2 ** 20) {
+      socket.read();
+      await nextTurn();
+    }
+    vi.advanceTimersByTime(waitMs + 1_000);
+    expect([count("session-reading"), counters.sessionsCutOff]).toEqual([1, 0]);
+    client.send(new Uint8Array(500_000));
+    while (count("session-frame") === 0) await nextTurn();
+    vi.advanceTimersByTime(2 * waitMs);
+    expect(counters.sessionsCutOff).toBe(1);
+    vi.useRealTimers();
   });
 
   it("cuts off a session with more unsent than may ever be", async () => {

@@ -5,7 +5,9 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { WebSocket } from "ws";
 import { LONG } from "@yarrow/testing/rounds";
 import type { Peer } from "../../src/api/peer.ts";
+import { MESSAGE_TOKEN } from "@yarrow/client/src/wire/codes.ts";
 import {
+  AHEAD,
   CHANNELS_SUBPROTOCOL,
   CLOSE,
   MESSAGE,
@@ -199,6 +201,7 @@ describe("a shared WebSocket", () => {
     ["an unknown kind of frame", [Uint8Array.of(0, 0, 0, 1, 9, 0, 0)]],
     ["a truncated frame", [Uint8Array.of(0, 0, 0, 1, MESSAGE, 0, 5, 1)]],
     ["a short fragment", [encodeFrames([[1, PART, Uint8Array.of(1)]])]],
+    ["a token that overtakes without an agreement", [encodeFrames([[1, AHEAD, Uint8Array.of(MESSAGE_TOKEN)]])]],
     ["a channel that is opened twice", [opening(1, "a"), opening(1, "b")]],
     ["a message over 64 KiB", [new Uint8Array(70_000)]],
     ["requests beyond the window", Array.from({ length: 40 }, (_, id) => opening(id, "a", "t".repeat(16_000)))],
@@ -209,6 +212,17 @@ describe("a shared WebSocket", () => {
     await until(() => webSocket.readyState === WebSocket.CLOSED);
     resolve(undefined);
     expect(webSocket.readyState).toBe(WebSocket.CLOSED);
+  });
+
+  it.each([
+    ["a tiny fragment", PART],
+    ["an edit that overtakes", AHEAD],
+  ])("[LINE341] with pacing is closed by %s", async (_what, kind) => {
+    const { webSocket, answers } = await connect(await startPeer());
+    webSocket.send(encodeFrames([[1, OPEN, Buffer.from(JSON.stringify(["a", "", 1]))]]));
+    await until(() => answers.length === 1);
+    webSocket.send(encodeFrames([[1, kind, Uint8Array.of(0, 2, 2, 0, 0)]]));
+    await expect.poll(() => webSocket.readyState).toBe(WebSocket.CLOSED);
   });
 
   it("[WEB17] closes only the channel that sends an invalid message", async () => {
