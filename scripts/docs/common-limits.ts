@@ -113,8 +113,8 @@ export const COMMON_LIMITS: Readonly<Record<string, readonly (readonly [what: st
   ],
   "Browser sessions": [
     [
-      "Time for a slow reader to catch up",
-      "{congestedMs}, {congestionsMax} times within {congestionWindowMs}; then close code 1013",
+      "Time that a slow reader may stay behind",
+      "{congestedMs} while it reads under {SESSION_ALIVE_BYTES_PER_SECOND} a second, or {congestionsMax} times within {congestionWindowMs}; then close code 1013",
     ],
     ["Unsent data for a session", "{SESSION_BUFFER_BYTES_MAX}"],
     ["Updates that wait for a session's first sync", "{heldBytesMax}"],
