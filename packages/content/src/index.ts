@@ -4,6 +4,8 @@ export type { Base } from "./base.ts";
 export { checkValue, parseJson } from "./formats/parse-json.ts";
 export { JsonText, stringifyJson } from "./formats/stringify-json.ts";
 export { CONTENT_BYTES_MAX } from "./limits.ts";
+export { AuthorDeletions } from "./merge/author-deletions.ts";
+export type { KnownDeletions } from "./merge/author-deletions.ts";
 export type { RemovedIds } from "./merge/removed-content.ts";
 export type { OwnIds } from "./model/draft.ts";
 export { dropUnusedFormats } from "./model/unused-formats.ts";

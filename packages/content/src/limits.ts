@@ -44,3 +44,6 @@ export const WARNINGS_MAX = 10_000;
 
 /** The JSON of the present value that is listed with a conflict. A larger one is left out. */
 export const CONFLICT_VALUE_CHARACTERS_MAX = 16 * 1024;
+
+/** The ranges of ids that a write keeps for late edits. Beyond that, a late edit that touches an older word is a conflict. */
+export const KEPT_RANGES_MAX = 1_024;

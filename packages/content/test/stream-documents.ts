@@ -1,4 +1,5 @@
 /** Random Markdown, and a stream with users who edit its document over slow connections. */
+import { scanUpdate } from "@yarrow/replica";
 import * as Y from "yjs";
 import { openStream } from "../src/stream/open-stream.ts";
 import { FULL, copyOf } from "./editor.ts";
@@ -72,13 +73,17 @@ export function cut(text: string, { below, pick }: Random): string[] {
   return pieces;
 }
 
+const followers = new WeakMap();
+
 /** Opens a stream on a copy of `stored`. */
 export function streamInto(stored: Y.Doc, request = {}) {
   const doc = new Y.Doc({ gc: false });
   Y.applyUpdate(doc, Y.encodeStateAsUpdate(stored));
   const format = "find" in request ? "replace" : "markdown";
   const rules = { root: undefined, find: undefined, schema: FULL, check: true, lossy: undefined };
-  return { doc, stream: openStream(doc, { format, ...rules, ...request }).stream };
+  const { stream } = openStream(doc, { format, ...rules, ...request });
+  followers.set(doc, stream.follower);
+  return { doc, stream };
 }
 
 /** A user's copy of the stream's document. Updates wait in both directions until they are delivered. */
@@ -88,6 +93,13 @@ export function userOf(doc: Y.Doc) {
   doc.on("update", (update) => incoming.push(update));
   own.on("update", (update, origin) => origin !== doc && outgoing.push(update));
   const receive = () => incoming.splice(0).forEach((update) => Y.applyUpdate(own, update, doc));
-  const send = () => outgoing.splice(0).forEach((update) => Y.applyUpdate(doc, update, own));
+  const deliver = (update) => {
+    const { sections, deletes } = scanUpdate(update);
+    const inserted = sections.map(({ client, start, end }) => ({ id: Y.createID(client, start), length: end - start }));
+    followers.get(doc)?.noteSent({ inserted, deletes });
+    followers.get(doc)?.noteUpdate(update);
+    Y.applyUpdate(doc, update, own);
+  };
+  const send = () => outgoing.splice(0).forEach(deliver);
   return { doc: own, receive, send, sync: () => [receive, send, receive].forEach((step) => step()) };
 }

@@ -59,6 +59,7 @@ export { WithheldUpdate } from "./document/updates/withheld-update.ts";
 export type { InspectedDocument } from "./verification/inspect.ts";
 export { Inspector } from "./verification/inspect.ts";
 export type { PastContent, PastDocument, PastListing, PastQuery, PastStore } from "./history/past.ts";
+export type { SentEdit } from "./step/edit-watchers.ts";
 export { findState, readAfter, readSince } from "./history/find-state.ts";
 export { lastArrivalOf, listPast, readEnded, readPast } from "./history/past.ts";
 export type { HistoryEntry, HistoryPage, HistoryQuery, HistoryWriter, WritersOf } from "./history/changes.ts";

@@ -25,6 +25,7 @@ import type { DocumentSize } from "./catalog/entry.ts";
 import type { Effect } from "./effect.ts";
 import type { AwaitCopies, DeleteDocument, Edit, Event, PauseLinks, RequestId, SubscriberId } from "./event.ts";
 import { stageDeletion } from "./step/deleter.ts";
+import type { EditWatcher } from "./step/edit-watchers.ts";
 import { Inbox } from "./step/inbox.ts";
 import type { Compression } from "./links/compression.ts";
 import type { Credentials } from "./links/credentials.ts";
@@ -181,6 +182,11 @@ export class Replica {
     this.#runLater(now);
     this.#parts.links.flush(now);
     return this.#takeEffects();
+  }
+
+  /** Calls `watcher` during a step, before each permitted local edit of the document. Returns the function that ends it. */
+  watchEdits(name: string, watcher: EditWatcher): () => void {
+    return this.#parts.subscribers.watchers.add(name, watcher);
   }
 
   /**

@@ -89,8 +89,7 @@ class Planner {
       else this.#carryChildren(type, copy, this.#edits.unitsOf(theirs));
     }
     this.#keepStranded();
-    if (late?.added.clients.size === 0)
-      throw staleBase("late edits only set fields whose values their authors have not seen");
+    if (late?.added.clients.size === 0) throw staleBase("all late edits must stay conflicts");
   }
 
   /** Where a unit of the base is after the write, unless the write has dropped it. */
@@ -376,7 +375,15 @@ class Planner {
       if (!needed.has(child) && !isRequired) continue;
       inside.left = this.#recreate(child, { parent, left: null, right: null, ids: rank(at, children.length) }, needed);
     }
-    for (const { units, ids } of stranded) this.#copyUnits(units, { ...inside, ids }, {});
+    let last = "";
+    for (const { units, ids } of stranded) {
+      const where = { ...inside, ids };
+      const live = units.filter(({ isLive }) => isLive);
+      // The older words between two insertions are gone.
+      if (/\S{2}/.test(last + live[0]!.text)) this.#addSpace(units, where);
+      this.#copyUnits(units, where, {});
+      last = live.at(-1)!.text;
+    }
     return parent;
   }
 

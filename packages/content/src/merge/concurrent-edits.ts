@@ -1,13 +1,15 @@
 /** What others have changed in a document since the base of a write. */
 import * as Y from "yjs";
 import type { Draft } from "../model/draft.ts";
-import { difference, idSetOf, intersection, rangesOf } from "../model/id-sets.ts";
+import { difference, idSetOf, intersection, rangesOf, union } from "../model/id-sets.ts";
 import type { IdSet } from "../model/id-sets.ts";
-import { counterpart, findItem, itemsIn, itemsOf, parentOf, typeIn } from "../model/items.ts";
+import { counterpart, descendantsOf, findItem, itemsIn, itemsOf, parentOf, typeIn } from "../model/items.ts";
 import type { IdRange, SharedType } from "../model/items.ts";
 import { canonicalJson } from "../model/nodes.ts";
 import { formatsAfter, unitsOf } from "../model/units.ts";
 import type { Formats, Unit } from "../model/units.ts";
+import { judgeWords } from "./late-words.ts";
+import type { LateWords, Role } from "./late-words.ts";
 import type { LateContent } from "./removed-content.ts";
 
 /** A unit of the current document, and how it differs from the base. */
@@ -54,16 +56,20 @@ export class ConcurrentEdits {
   readonly contested: readonly SharedType[];
   /** Everything that the current document has deleted, before the write is merged into it. */
   readonly currentDeletions: IdSet;
+  /** For a repeated write: the words whose late edits stay conflicts. */
+  readonly #withheld: IdSet;
   #listed: IdSet | undefined;
 
   constructor(states: States) {
     this.states = states;
     const { draft, current, edited, base, isRepeat, late } = states;
+    const hosts = new Set<SharedType>();
     for (const [client, structs] of current.store.clients) {
       const known = base.sv.get(client) ?? 0;
       if (Y.getState(current.store, client) <= known) continue;
       for (const struct of structs.slice(Y.findIndexSS(structs, known))) {
         let type = struct instanceof Y.Item ? (struct.parent as SharedType) : undefined;
+        if (isRepeat && type?._item?.deleted === true) hosts.add(type);
         while (type?._item && this.isNew(type._item.id)) type = parentOf(type);
         const ours = type && counterpart(type, edited);
         if (ours !== undefined) this.changed.add(ours);
@@ -71,7 +77,13 @@ export class ConcurrentEdits {
     }
     this.currentDeletions = Y.createDeleteSetFromStructStore(current.store);
     const written = idSetOf([...base.sv].map(([client, length]) => ({ id: Y.createID(client, 0), length })));
-    const deleted = isRepeat ? (late?.deleted ?? idSetOf([])) : this.currentDeletions;
+    const { joined, safe } = this.#judge([...hosts]);
+    this.#withheld = joined;
+    let deleted = isRepeat ? idSetOf([]) : this.currentDeletions;
+    if (isRepeat && late !== undefined) {
+      deleted = difference(union(late.deleted, intersection(late.deletedAlone, safe)), joined);
+      late.added = difference(late.added, joined);
+    }
     this.deleted = rangesOf(difference(intersection(deleted, written), base.ds));
     for (const range of this.deleted)
       for (const item of itemsIn(edited, range)) this.changed.add(item.parent as SharedType);
@@ -114,6 +126,7 @@ export class ConcurrentEdits {
       const isNew = this.isNew(id);
       if (!isNew && !this.isInBase(id)) continue;
       const isLive = this.isLive(item, id);
+      if (isNew && isLive && Y.isDeleted(this.#withheld, id)) continue;
       const original = isNew || !item.deleted ? item : findItem(this.states.edited, id)!;
       const isFormat = original.content instanceof Y.ContentFormat;
       if (isLive) formats = formatsAfter(formats, original);
@@ -121,5 +134,27 @@ export class ConcurrentEdits {
       if (isNew || !isFormat) units.push({ id, item, text, isNew, isLive: isLive && !isFormat, formats, baseFormats });
     }
     return units;
+  }
+
+  /** Judges the words of removed texts and arrays that have new content. */
+  #judge(types: readonly SharedType[]): LateWords {
+    const { current, late } = this.states;
+    const sequences = types.map((type) => [...unitsOf(type, ({ countable }) => countable)]);
+    const { joined, safe } = judgeWords(sequences, (unit) => this.#roleOf(unit));
+    const items = rangesOf(joined).flatMap((range) => [...itemsIn(current, range)]);
+    // The id of a copy depends on what precedes it, and a client's retry has no guard against copying typing twice.
+    const others = late === undefined ? [...new Set(items.map(({ parent }) => (parent as SharedType)._item!))] : items;
+    return { joined: union(joined, idSetOf(descendantsOf(others))), safe };
+  }
+
+  #roleOf({ item, id }: Unit): Role | undefined {
+    const { late } = this.states;
+    if (late !== undefined) {
+      const role = late.roleOf(id);
+      // Only deletions of the base's content are repeated.
+      return role === "removed" && this.isNew(id) ? "doubtful" : role;
+    }
+    if (!this.isNew(id)) return this.isInBase(id) ? "kept" : undefined;
+    return this.isLive(item, id) ? "bare" : "doubtful";
   }
 }

@@ -4,7 +4,7 @@ import * as Y from "yjs";
 import { staleBase } from "../base.ts";
 import { isRowElement } from "../diff/align-blocks.ts";
 import type { Draft } from "../model/draft.ts";
-import { difference, idSetOf, rangesOf } from "../model/id-sets.ts";
+import { difference, idSetOf, intersection, rangesOf } from "../model/id-sets.ts";
 import type { IdSet } from "../model/id-sets.ts";
 import { counterpart, findItem, itemsIn, offsetId, parentOf, typeIn } from "../model/items.ts";
 import type { SharedType } from "../model/items.ts";
@@ -27,7 +27,8 @@ export function guardCarried({ states: { draft, current, late } }: ConcurrentEdi
     throw staleBase("late edits would displace those that have been carried already");
   if (!carriesFields(draft, plan, late.added, current))
     throw staleBase("some late fields have no place in the document");
-  plan.checks.push(["some late edits have no place in the document", (merged) => carriesAll(plan, late.units, merged)]);
+  const units = intersection(late.units, late.added);
+  plan.checks.push(["some late edits have no place in the document", (merged) => carriesAll(plan, units, merged)]);
 }
 
 /** An editor deletes a node that violates its schema, so no merge may make a valid node invalid. */

@@ -19,15 +19,30 @@ import {
 import type { IdSet } from "../model/id-sets.ts";
 import { descendantsOf, findItem, itemsIn, parentOf, typeIn } from "../model/items.ts";
 import type { SharedType } from "../model/items.ts";
+import { unitsOf } from "../model/units.ts";
+import type { KnownDeletions } from "./author-deletions.ts";
 import { DeletedContext } from "./deleted-context.ts";
 import { applyLocally } from "./derived-edit.ts";
+import { judgeWords } from "./late-words.ts";
+import type { Role } from "./late-words.ts";
 
 /** Encoded sets of Yjs ids. */
 export interface RemovedIds {
   /** The outermost elements that a write has deleted. */
   readonly blocks: string;
-  /** Everything in them that has been dealt with. */
+  /** Everything in them that is not late. */
   readonly inside: string;
+  /** The part of that which was visible. */
+  readonly shown: string;
+}
+
+/** What the peer that made the write knows besides its log. */
+export interface Remembered {
+  /** Late content that has been carried, restored or dismissed. */
+  readonly resolved: IdSet;
+  /** The later updates that the peer's own clients have sent. */
+  readonly local: ReadonlySet<Uint8Array>;
+  readonly deletions: KnownDeletions | undefined;
 }
 
 /** What has arrived inside the removed blocks since they were last looked at. */
@@ -38,15 +53,20 @@ export interface LateContent {
   readonly units: IdSet;
   /** What the authors have deleted. */
   readonly deleted: IdSet;
+  /** What they have deleted without typing in the same update. It counts only in a word that has typing too. */
+  readonly deletedAlone: IdSet;
+  roleOf(id: Y.ID): Role | undefined;
 }
 
 export interface RestoredBlocks {
   readonly late: LateContent;
   /** The part of an update that the document lacks. Undefined if it would bring back a deleted format or attribute. */
   toMerge(update: Uint8Array): { readonly update: Uint8Array; readonly stateVector: Uint8Array } | undefined;
-  /** The current state with the late edits in their blocks. */
+  /** The current state with the late edits in their blocks, and without the older words that they may have replaced. */
   toKeep(): Uint8Array;
 }
+
+const NONE = idSetOf([]);
 
 /**
  * The outermost elements that a finished transaction has deleted and that `current` still has. Undefined if there are
@@ -63,16 +83,21 @@ export function removedBy({ doc, deleteSet, beforeState }: Y.Transaction, curren
     }
   }
   if (blocks.size === 0) return undefined;
-  return { blocks: encodeIdSet(idSetOf(blocks)), inside: encodeIdSet(idSetOf(descendantsOf(blocks))) };
+  const items = descendantsOf(blocks);
+  const inside = idSetOf(items);
+  const shown = current === doc ? intersection(inside, deleteSet) : idSetOf(items.filter(({ deleted }) => !deleted));
+  return { blocks: encodeIdSet(idSetOf(blocks)), inside: encodeIdSet(inside), shown: encodeIdSet(shown) };
 }
 
 /** `earlier` is a state from before the write, and `later` are all updates since. Undefined if no block is deleted. */
 export function restoreBlocks(
-  ids: RemovedIds,
+  ids: Omit<RemovedIds, "shown">,
   earlier: readonly Uint8Array[],
   later: readonly Uint8Array[],
+  remembered?: Remembered,
 ): RestoredBlocks | undefined {
-  const [blockIds, known] = [decodeIdSet(ids.blocks), decodeIdSet(ids.inside)];
+  const [blockIds, older] = [decodeIdSet(ids.blocks), decodeIdSet(ids.inside)];
+  const { resolved = NONE, local, deletions: known } = remembered ?? {};
   const doc = loadDoc([...earlier, ...later.map(withoutDeletions)], new Uint8Array(), { gc: false });
   const blocks = rangesOf(blockIds).flatMap((range) => [...itemsIn(doc, range)]);
   const items = descendantsOf(blocks);
@@ -80,9 +105,12 @@ export function restoreBlocks(
   const live = idSetOf(items.filter(({ deleted }) => !deleted));
   const countable = idSetOf(items.filter((item) => item.countable && item.parentSub === null));
   const [unaware, aware]: [IdSet[], IdSet[]] = [[], []];
+  const lacking = [known?.lacking ?? NONE];
   let removed: IdSet | undefined;
   for (const update of later) {
     const { structs, ds } = Y.decodeUpdate(update);
+    // Until the write, every deletion in the blocks was new, and so is in the log.
+    if (aware.length > 0 && (known === undefined || local?.has(update) !== true)) lacking.push(idSetOf(structs));
     if (ds.clients.size === 0) continue;
     // An editor that has received the write lists everything in the blocks as deleted, but then sends none of it.
     const isAware = blocks.some(({ id }) => Y.isDeleted(ds, id));
@@ -93,15 +121,32 @@ export function restoreBlocks(
     } else unaware.push(removed === undefined ? ds : withoutEcho(ds, removed));
   }
   if (aware.length === 0) return undefined;
-  const byAuthors = idSetOf(unaware.flatMap(rangesOf));
-  const added = difference(difference(live, known), byAuthors);
-  const outside = difference(idSetOf(aware.flatMap(rangesOf)), inside);
-  const deletions = difference(union(byAuthors, outside), idSetOf(blocks.flatMap(withAncestors)));
+  const byAuthors = idSetOf([...unaware, known?.withTyping ?? NONE].flatMap(rangesOf));
+  const added = difference(live, union(older, resolved, byAuthors));
+  const byAware = idSetOf(aware.flatMap(rangesOf));
+  const bare = idSetOf(lacking.flatMap(rangesOf));
+  // An element can be deleted only together with its content, which is in other words.
+  const deletedAlone = difference(known?.alone ?? NONE, idSetOf(items.filter((item) => typeIn(item) !== undefined)));
+  const roleOf = (id: Y.ID): Role | undefined => {
+    const isIn = (...sets: IdSet[]): boolean => sets.some((set) => Y.isDeleted(set, id));
+    if (!isIn(live)) return undefined;
+    if (isIn(older)) return isIn(byAuthors, deletedAlone) ? "removed" : "kept";
+    if (isIn(added) || !isIn(byAuthors, byAware)) return isIn(bare) ? "bare" : "complete";
+    // A client that has received the write lists late content as deleted too, so its copy is never removed.
+    return isIn(resolved) ? "doubtful" : undefined;
+  };
+  const deletions = difference(union(byAuthors, difference(byAware, inside)), idSetOf(blocks.flatMap(withAncestors)));
   applyLocally(doc, [deletionOf(deletions)]);
   const current = (): Y.Doc => loadDoc([...earlier, ...later], new Uint8Array(), { gc: true });
   const old = items.filter(({ id }) => !Y.isDeleted(added, id));
   return {
-    late: { added, units: intersection(added, countable), deleted: intersection(byAuthors, live) },
+    late: {
+      added,
+      units: intersection(added, countable),
+      deleted: intersection(byAuthors, live),
+      deletedAlone,
+      roleOf,
+    },
     toMerge(whole) {
       const shown = current();
       const stateVector = Y.encodeStateVector(shown);
@@ -109,7 +154,13 @@ export function restoreBlocks(
       return new DeletedContext(shown, old).isIn(update) ? undefined : { update, stateVector };
     },
     toKeep() {
+      const sequences = items
+        .concat(blocks)
+        .flatMap((item) => typeIn(item) ?? [])
+        .map((type) => unitsOf(type));
+      const { joined } = judgeWords(sequences, ({ id }) => roleOf(id));
       doc.transact((transaction) => new DeletedContext(current(), old).removeFrom(transaction, blocks, added));
+      applyLocally(doc, [deletionOf(difference(joined, added))]);
       return Y.encodeStateAsUpdate(doc);
     },
   };

@@ -2,6 +2,7 @@
 import { fromBase64, toBase64 } from "lib0/buffer";
 import * as Y from "yjs";
 import type { IdRange } from "./items.ts";
+import { countWhile } from "./search.ts";
 
 export type IdSet = Y.Snapshot["ds"];
 
@@ -70,6 +71,19 @@ export function difference(set: IdSet, without: IdSet): IdSet {
 
 export function intersection(left: IdSet, right: IdSet): IdSet {
   return difference(left, difference(left, right));
+}
+
+/** It takes time for each range of `small`, and hardly any for those of `large`. */
+export function overlaps(small: IdSet, large: IdSet): boolean {
+  for (const [client, ranges] of small.clients) {
+    const others = large.clients.get(client);
+    if (others === undefined) continue;
+    for (const { clock, len } of ranges) {
+      const next = others[countWhile(others.length, (at) => others[at]!.clock + others[at]!.len <= clock)];
+      if (next !== undefined && next.clock < clock + len) return true;
+    }
+  }
+  return false;
 }
 
 /** Splits the items at the boundaries of each set, until the transaction ends. */

@@ -2,30 +2,47 @@
  * Keeps a stream and other users' edits together where one of them has moved text, which Yjs does by deleting and copying.
  *
  * - An editor that splits, joins or converts a block copies the stream's characters. The stream adopts the copies.
- * - A user may still be typing in a block that the stream has replaced. That typing is copied to the new block.
+ * - A user may still be typing in a block that the stream has replaced. That typing is copied to the new block, under
+ *   the rule of `../merge/late-words.ts`.
  */
+import type { SentEdit } from "@yarrow/replica";
 import * as Y from "yjs";
-import { idSetOf } from "../model/id-sets.ts";
-import { itemsIn, parentOf } from "../model/items.ts";
-import type { SharedType } from "../model/items.ts";
+import { AuthorDeletions } from "../merge/author-deletions.ts";
+import { judgeWords } from "../merge/late-words.ts";
+import type { Role } from "../merge/late-words.ts";
+import { difference, idSetOf, rangesOf, union } from "../model/id-sets.ts";
+import type { IdSet } from "../model/id-sets.ts";
+import { itemsIn, itemsOf, parentOf } from "../model/items.ts";
+import type { IdRange, SharedType } from "../model/items.ts";
 import { countWhile } from "../model/search.ts";
 import { keyOf } from "../model/units.ts";
-import { charactersOf, copyTo, deleteCharacters, isDeleted, placeAfter } from "./characters.ts";
+import { charactersOf, copyTo, deleteCharacters, deleteRange, isDeleted, placeAfter } from "./characters.ts";
 import type { Character, Place } from "./characters.ts";
-import type { StreamRequest } from "./root-stream.ts";
+import type { EditListener, StreamRequest } from "./root-stream.ts";
 import { joinSpans, splitSpans } from "./shown.ts";
 import type { Shown } from "./shown.ts";
 
 /** A part of the deleted text counts as copied if it has this many characters, or half of them. */
 const COPIED_CHARACTERS_MIN = 8;
 
-export class EditFollower {
+/** A text that the stream has removed. */
+interface Removed {
+  readonly successor: Shown | undefined;
+  readonly deletions: AuthorDeletions;
+  /** The keys of the characters that have arrived in it since. One that joins an older word waits for more typing. */
+  readonly waiting: Set<string>;
+}
+
+export class EditFollower implements EditListener {
   readonly #doc: Y.Doc;
   readonly #onCarried: StreamRequest["onCarried"];
   readonly #shown = new Map<unknown, Shown>();
-  /** The texts that the stream has removed, with their successors. */
-  readonly #removed = new Map<unknown, Shown | undefined>();
+  readonly #removed = new Map<unknown, Removed>();
   readonly #copies = new Map<string, Y.ID>();
+  /** What the peer's own clients have inserted while the stream ran. */
+  #sent = idSetOf([]);
+  /** What other users' updates have named as deleted since the stream first removed a text. */
+  #listed = idSetOf([]);
 
   constructor(doc: Y.Doc, onCarried: StreamRequest["onCarried"]) {
     this.#onCarried = onCarried;
@@ -47,8 +64,24 @@ export class EditFollower {
 
   readonly onRemoved = (text: Shown, successor: Shown | undefined): void => {
     this.#shown.delete(text.shared);
-    this.#removed.set(text.shared, successor);
+    const deletions = new AuthorDeletions(idSetOf([text.shared._item!]), idSetOf([...itemsOf(text.shared)]));
+    this.#removed.set(text.shared, { successor, deletions, waiting: new Set() });
   };
+
+  noteSent(edit: SentEdit): void {
+    if (edit.inserted.some(({ id }) => id.client === this.#doc.clientID)) return;
+    this.#sent = union(this.#sent, idSetOf(edit.inserted));
+    for (const { deletions } of this.#removed.values()) deletions.note(edit);
+  }
+
+  noteUpdate(update: Uint8Array): void {
+    if (!this.hasRemovedText) return;
+    const { ds } = Y.decodeUpdate(update);
+    if (ds.clients.size === 0) return;
+    // The stream's own edits come back, and a text's removal says nothing about its older characters.
+    const echoed = [...this.#removed.values()].filter(({ deletions }) => deletions.isAware(ds));
+    this.#listed = union(this.#listed, difference(ds, union(...echoed.map(({ deletions }) => deletions.shown))));
+  }
 
   #follow(remote: Y.Transaction): void {
     const texts = new Set<Y.XmlText>();
@@ -59,13 +92,19 @@ export class EditFollower {
     if (texts.size === 0) return;
     this.#doc.transact((transaction) => {
       for (const text of texts)
-        if (this.#removed.has(text)) this.#carry(remote, text);
+        if (this.#removed.has(text)) this.#carry(remote, transaction, text);
         else this.#adopt(remote, transaction, text);
     });
   }
 
-  #carry(remote: Y.Transaction, text: Y.XmlText): void {
-    const successor = this.#removed.get(text)?.shared as Y.XmlText | undefined;
+  #carry(remote: Y.Transaction, transaction: Y.Transaction, text: Y.XmlText): void {
+    const removed = this.#removed.get(text)!;
+    const characters = charactersOf(text);
+    for (const { id } of characters)
+      if (isNew(remote, id) && !Y.isDeleted(this.#listed, id)) removed.waiting.add(keyOf(id));
+    const { safe } = judgeWords([characters], ({ id }) => this.#roleOf(removed, id));
+    const successor = removed.successor?.shared as Y.XmlText | undefined;
+    const replaced: IdRange[] = [];
     let place: Place | undefined = successor && { text: successor, after: undefined };
     let late: Character[] = [];
     const flush = (): void => {
@@ -77,15 +116,26 @@ export class EditFollower {
       }
       late = [];
     };
-    for (const character of charactersOf(text)) {
+    for (const character of characters) {
       const copy = this.#latestCopy(character.id);
-      if (isNew(remote, character.id)) late.push(character);
-      else if (copy !== undefined) {
+      const role = Y.isDeleted(safe, character.id) ? this.#roleOf(removed, character.id) : undefined;
+      if (copy !== undefined) {
         flush();
         place = placeAfter(this.#doc, copy);
-      }
+        if (role === "removed") replaced.push({ id: copy, length: 1 });
+      } else if (role === "complete" || role === "bare") late.push(character);
     }
     flush();
+    for (const range of rangesOf(idSetOf(replaced))) deleteRange(transaction, range);
+  }
+
+  #roleOf({ deletions: { known, shown }, waiting }: Removed, id: Y.ID): Role | undefined {
+    const isIn = (...sets: IdSet[]): boolean => sets.some((set) => Y.isDeleted(set, id));
+    if (!this.#copies.has(keyOf(id)) && !waiting.has(keyOf(id))) return undefined;
+    if (known !== undefined && isIn(known.withTyping, known.alone)) return "removed";
+    if (isIn(this.#listed)) return "doubtful";
+    if (isIn(shown)) return "kept";
+    return known !== undefined && isIn(this.#sent) && !isIn(known.lacking) ? "complete" : "bare";
   }
 
   #latestCopy(id: Y.ID): Y.ID | undefined {

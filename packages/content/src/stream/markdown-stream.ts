@@ -39,7 +39,7 @@ export class MarkdownStream implements RootStream {
   readonly #parser: StreamParser;
   readonly #region: Region;
   readonly #window: MarkdownWindow;
-  readonly #follower: EditFollower;
+  readonly follower: EditFollower;
   readonly #root: Shown;
   /** The blocks of `Region.next`. */
   readonly #next: readonly RichNode[];
@@ -83,12 +83,12 @@ export class MarkdownStream implements RootStream {
     bindChildren(this.#root, elements);
     for (const shown of this.#root.children) if (this.#next.includes(shown.node)) shown.isFollowing = true;
     this.#tail = passage === "" ? NONE : markPassage(this.#root, old, parse(prefix + PLACEHOLDER + suffix));
-    this.#follower = new EditFollower(doc, request.onCarried);
-    for (const text of textsIn(this.#root)) this.#follower.watch(text);
+    this.follower = new EditFollower(doc, request.onCarried);
+    for (const text of textsIn(this.#root)) this.follower.watch(text);
   }
 
   get hasRemovedText(): boolean {
-    return this.#follower.hasRemovedText;
+    return this.follower.hasRemovedText;
   }
 
   get parsedItems(): number {
@@ -158,7 +158,7 @@ export class MarkdownStream implements RootStream {
   }
 
   #show(blocks: readonly RichNode[]): void {
-    const [doc, root, follower] = [this.#doc, this.#root, this.#follower];
+    const [doc, root, follower] = [this.#doc, this.#root, this.follower];
     this.#size.accept(blocks, this.#reserve);
     let isCutOff = false;
     doc.transact((transaction) => {

@@ -127,18 +127,21 @@ describe("restoring", () => {
   });
 
   it.each([
-    ["moved", [node("heading", [ROOF], { level: 1 }), last], `# ${ROOF}Soon now\n\n${LAST}`],
-    ["deleted", [last], `Soon now\n\n${LAST}`],
-  ])("[CNF7] at two sites gives the text of a %s block once, even if one has more of it", (_what, theirs, expected) => {
-    const base = [Y.encodeStateAsUpdate(typed(roof, last))];
-    const typing = edited(base, (doc) => {
-      const own = doc.getXmlFragment("default").get(0).get(0);
-      for (const words of ["Soon", " now"]) own.insert(own.length, words);
-    });
-    const log = [...base, ...edited(base, (doc) => type(doc, theirs)), ...typing];
-    const updates = [log.slice(0, -1), log].map((own) => restore(own, conflictsOf(search(own))).update);
-    expect(read(docOf([...log, ...updates])).trim()).toBe(expected);
-  });
+    ["moved", [node("heading", [ROOF], { level: 1 }), last], " Soon", `# ${ROOF} Soon now\n\n${LAST}`],
+    ["deleted", [last], "Soon", `Soon now\n\n${LAST}`],
+  ])(
+    "[CNF7] at two sites gives the text of a %s block once, even if one has more of it",
+    (_what, theirs, word, expected) => {
+      const base = [Y.encodeStateAsUpdate(typed(roof, last))];
+      const typing = edited(base, (doc) => {
+        const own = doc.getXmlFragment("default").get(0).get(0);
+        for (const words of [word, " now"]) own.insert(own.length, words);
+      });
+      const log = [...base, ...edited(base, (doc) => type(doc, theirs)), ...typing];
+      const updates = [log.slice(0, -1), log].map((own) => restore(own, conflictsOf(search(own))).update);
+      expect(read(docOf([...log, ...updates])).trim()).toBe(expected);
+    },
+  );
 
   it("[CNF7] at two sites gives a removed object with its typing once", () => {
     const cell = new Y.Map([
@@ -148,7 +151,12 @@ describe("restoring", () => {
     const base = edited([], (doc) => doc.getArray("cells").push([cell]));
     const removal = edited(base, (doc) => doc.getArray("cells").delete(0));
     const typing = edited(base, (doc) => {
-      for (const at of [1, 2]) doc.getArray("cells").get(0).get("source").insert(at, "x");
+      for (const [at, key] of [" ", "x"].entries())
+        doc
+          .getArray("cells")
+          .get(0)
+          .get("source")
+          .insert(1 + at, key);
     });
     const logs = [
       [...base, ...removal, Y.mergeUpdates(typing)],
@@ -159,7 +167,7 @@ describe("restoring", () => {
       docOf([...logs[0], ...updates])
         .getArray("cells")
         .toJSON(),
-    ).toEqual([{ id: 1, source: "axx = 1" }]);
+    ).toEqual([{ id: 1, source: "a x = 1" }]);
   });
 
   it("[CNF7] recreates a removed object around a field, but replaces no other value for it", () => {

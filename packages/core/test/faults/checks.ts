@@ -3,6 +3,7 @@ import { spawnSync } from "node:child_process";
 import { wrongLists } from "./bulk.ts";
 import { wrongConflicts } from "./conflicts.ts";
 import { wrongRichText } from "./content.ts";
+import { wrongCorrections } from "./corrections.ts";
 import { erasedFiles, wrongFiles } from "./files.ts";
 import { textAt, textOfVersion, wordsIn } from "./ledger.ts";
 import { storedRefusals } from "./rules.ts";
@@ -20,6 +21,7 @@ export async function check(sites, ledger, names) {
     ...differing.map(({ label }) => `disagreement: ${label} shows other documents, versions or authors than A`),
     ...lost(view, ledger),
     ...view.flatMap((shown) => [...doubled(shown, ledger), ...misattributed(shown, ledger), ...mixed(shown, ledger)]),
+    ...view.flatMap((shown) => torn(shown, ledger)),
     ...wrongVersions(view, ledger),
     ...(await wrongRichText(sites, ledger)),
     ...(await wrongConflicts(sites, ledger)),
@@ -27,6 +29,7 @@ export async function check(sites, ledger, names) {
     ...(await storedRefusals(sites)),
     ...(await wrongFiles(sites, ledger, names)),
     ...(await notErased(view, ledger, sites)),
+    ...(await wrongCorrections(sites, ledger)),
   ];
 }
 
@@ -51,6 +54,19 @@ function lost(view, ledger) {
   return [...ledger.words]
     .filter(([, { isAcknowledged, isRemoved, group }]) => isAcknowledged && !isRemoved && !ledger.erased.has(group))
     .flatMap(([word]) => (present.has(word) ? [] : `lost: ${word} is in no document and in no kept version`));
+}
+
+/** The joins that `conflict-rules.md` documents, by the title of their section. */
+const EXCUSED_JOINS = {
+  "Reverts during an outage": (run, ledger) =>
+    Array.from(run).every((letter) => ledger.reverted.has(ledger.words.get(letter.repeat(4))?.group)),
+};
+
+function torn({ name, id, text }, ledger) {
+  const isExcused = (run) => Object.values(EXCUSED_JOINS).some((excuses) => excuses(run, ledger));
+  return (text.match(/\S+/g) ?? [])
+    .filter((run) => !ledger.words.has(run) && !isExcused(run))
+    .map((run) => `torn: nobody wrote ${run} in ${name} ${id ?? ""}`);
 }
 
 function doubled({ name, id, text }, ledger) {

@@ -18,6 +18,10 @@ export class Ledger {
   readonly confined = new Map();
   /** By name, the documents of `conflicts.ts`. */
   readonly hidden = new Map();
+  /** By name, the pages of `corrections.ts`. */
+  readonly pages = new Map();
+  /** The groups of names in which a version was restored. */
+  readonly reverted = new Set();
   /** By name, the documents of `shared-fields.ts`. */
   readonly records = new Map();
   /** For each deletion in bulk, the names whose deletion was acknowledged. */

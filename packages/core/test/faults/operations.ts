@@ -11,6 +11,7 @@ import { APPLICATION_OPERATIONS } from "./application.ts";
 import { deleteInBulk, writeInBulk } from "./bulk.ts";
 import { hideTyping, restoreValues } from "./conflicts.ts";
 import { createBlocks, editAndMove, moveTyping, typeLate, typeLateAndRename, writeOften } from "./content.ts";
+import { correctWords } from "./corrections.ts";
 import { editRecords } from "./device.ts";
 import { addFile, removeFile, uploadFile } from "./files.ts";
 import { textAt, textOfVersion, wordsIn } from "./ledger.ts";
@@ -95,6 +96,7 @@ export const OPERATIONS = [
     canRetry: true,
     prepare: importMarkdownFile,
   },
+  { name: "correct words in a block that has changed", weight: 4, group: "plain", prepare: correctWords },
 ];
 
 export function type({ name, user, group, random, ledger }) {
@@ -178,7 +180,7 @@ async function removeVersion({ peer, name, group, random, ledger }) {
   };
 }
 
-async function restore({ peer, name, user, random, ledger }) {
+async function restore({ peer, name, user, group, random, ledger }) {
   const { id } = random.pick(await peer.versions(name)) ?? {};
   if (id === undefined) return undefined;
   const version = await peer.openVersion(name, id);
@@ -190,6 +192,7 @@ async function restore({ peer, name, user, random, ledger }) {
   const isShifted = wanted.some((word) => found.includes(word) && ledger.words.get(word).rewrites > 0);
   const written = isRelated && !isShifted ? wanted.filter((word) => !found.includes(word)) : wanted;
   ledger.rewrite(written, user, !isRelated);
+  ledger.reverted.add(group);
   return () => peer.restoreVersion(name, id, { principal: user });
 }
 

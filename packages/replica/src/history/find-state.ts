@@ -6,8 +6,8 @@ import { createFingerprintKey, toBytes } from "../document/lattice/fingerprint.t
 import { Lattice } from "../document/lattice/lattice.ts";
 import { scanUpdate } from "../document/encoding/scan-update.ts";
 import { MERGED_LIMITS } from "../document/encoding/update-limits.ts";
-import type { ArrivalSequence, DocumentRow, Store } from "../store.ts";
-import { readLater, readPast } from "./past.ts";
+import type { ArrivalSequence, DocumentRow, LogSegment, Store } from "../store.ts";
+import { readPast } from "./past.ts";
 import type { PastStore } from "./past.ts";
 
 export interface WantedState {
@@ -45,17 +45,22 @@ export function findState(
 }
 
 /**
- * An incarnation as it was at a time, and its updates since. Unlike a later snapshot, these still have content that
- * arrived after its parent was deleted. Undefined if the incarnation did not exist then.
+ * An incarnation as it was at a time, and its updates from then to a log position. Unlike a later snapshot, these still
+ * have content that arrived after its parent was deleted. Undefined if the incarnation did not exist then.
  */
 export function readSince(
   store: PastStore,
   { name, incarnation }: { readonly name: string; readonly incarnation: Incarnation },
   timeMs: number,
-): { readonly earlier: readonly Uint8Array[]; readonly later: readonly Uint8Array[] } | undefined {
+  through: ArrivalSequence,
+): { readonly earlier: readonly Uint8Array[]; readonly later: readonly LogSegment[] } | undefined {
   const past = readPast(store, name, Math.max(timeMs, store.prunedThroughMs()));
   if (past.state !== "alive" || past.incarnation !== incarnation || past.damaged) return undefined;
-  return { earlier: past.parts, later: readLater(store, past) };
+  const rows = [...readRows(store, { id: past.row.id, incarnation }, past.through)];
+  return {
+    earlier: past.parts,
+    later: rows.flatMap(({ sequence, segments = [] }) => (sequence <= through ? segments : [])),
+  };
 }
 
 /**

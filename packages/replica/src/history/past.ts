@@ -107,11 +107,6 @@ export function lastArrivalOf(store: PastStore, name: string, timeMs: number): n
   return row === undefined || found === undefined ? 0 : (arrivalOf(store, row, found.incarnation, found.through) ?? 0);
 }
 
-/** The updates of the same incarnation that arrived later. */
-export function readLater(store: PastStore, { row, incarnation, through }: PastContent): Uint8Array[] {
-  return readUpdates(store, { id: row.id, incarnation }, through).parts;
-}
-
 /** Lists a page of the documents that existed at `timeMs`, by name. Undefined if that time has been pruned. */
 export function listPast(store: PastStore, timeMs: number, query: PastQuery): PastListing[] | undefined {
   if (timeMs < store.prunedThroughMs()) return undefined;

@@ -45,6 +45,7 @@ import { ReadersAhead, holds } from "./readers-ahead.ts";
 import type { Awaited } from "./readers-ahead.ts";
 import type { DocumentState, Effect, EvictReason, Fact } from "../effect.ts";
 import type { Attach, Detach, Edit, SubscriberId, UserActor } from "../event.ts";
+import { EditWatchers } from "./edit-watchers.ts";
 import { HeldEdits } from "./held-edits.ts";
 import type { Confirmations } from "../copies/confirmations.ts";
 import type { DeleteSet } from "../document/encoding/delete-set.ts";
@@ -116,6 +117,7 @@ export interface SubscribersParts {
 }
 
 export class Subscribers {
+  readonly watchers = new EditWatchers();
   readonly #parts: SubscribersParts;
   readonly #byId = new Map<SubscriberId, Subscriber>();
   readonly #byName = new Map<string, Set<Subscriber>>();
@@ -299,6 +301,7 @@ export class Subscribers {
       catalog.move(staged, incarnation + 1, edit.wasSynced === true ? [broughtMark(incarnation + 1)] : marks);
       this.#rebind(name, incarnation, entry.incarnation);
     }
+    this.watchers.show(entry.name, scanned, entry.lattice.stateVector);
     const [wasEmpty, segments] = [entry.lattice.stateVector.size === 0, staged.segments.length];
     if (merged === undefined || merged.size === 0) this.#apply(edit, scanned, staged, subscriber);
     else this.#applyMerged(edit, scanned, staged, subscriber, merged);

@@ -120,7 +120,9 @@ class Describer {
       // The parts of a kept version, which has no replay, are restored together.
       const fragment = replay && isFragment(top) && { isFragment: true as const };
       // A finding in doubt says less, and so yields to that of the author's peer. A fragment must not yield.
-      const isInDoubt = changing.has(editOf(top)) && !surelyChanging.has(editOf(top)) && !fragment;
+      const mayChange =
+        changing.has(editOf(top)) || pieces.some(({ id }) => this.#mayReplaceValue(Y.createID(...id), top));
+      const isInDoubt = mayChange && !surelyChanging.has(editOf(top)) && !fragment;
       const isChange = isInDoubt ? undefined : changing.has(editOf(top));
       return { ...finding, place: { ...finding.place, isChange, changes, ...whole, ...fragment } };
     });
@@ -187,6 +189,20 @@ class Describer {
       Y.isDeleted(arrival.listed, origin) &&
       replay.arrivals.of(origin) !== arrival
     );
+  }
+
+  /** Whether a plain value of `top`'s array stands beside an older one, whose deletion the log has or may have left out. */
+  #mayReplaceValue(id: Y.ID, top: Y.Item): boolean {
+    const { doc, replay } = this.#subject;
+    const item = findItem(doc, id)!;
+    if (replay === undefined || item.parent !== top.parent || !(item.parent instanceof Y.Array) || typeIn(item))
+      return false;
+    const isLate = replay.arrivals.indexOf(id) >= (replay.removalOf(item)?.index ?? Infinity);
+    return [item.origin, item.rightOrigin].some((beside) => {
+      const other = beside === null ? undefined : findItem(doc, beside);
+      if (other === undefined || typeIn(other) !== undefined || this.#isHidden(other)) return false;
+      return isLate || !Y.isDeleted(this.#subject.removed, beside!);
+    });
   }
 
   /** A repair also names old deletions, so it does not show whether an element has replaced one that was already gone. */

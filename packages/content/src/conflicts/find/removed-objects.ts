@@ -1,15 +1,22 @@
 /** Reads a removed object from a document's history, so that an edit inside it can bring it back whole. */
 import * as Y from "yjs";
+import { joinsWord, partsOf } from "../../merge/late-words.ts";
+import type { Role } from "../../merge/late-words.ts";
 import { idSetOf, rangesOf, splitAt, union } from "../../model/id-sets.ts";
 import { findItem, itemsOf, typeIn } from "../../model/items.ts";
 import type { SharedType } from "../../model/items.ts";
+import { unitsOf } from "../../model/units.ts";
+import type { Unit } from "../../model/units.ts";
 import { treesOf } from "../model/trees.ts";
 import type { RemovedObjects } from "../model/trees.ts";
 import type { Row } from "./arrivals.ts";
 import { Replay } from "./replay.ts";
 import { revertFragments } from "./split-reverts.ts";
 
-/** An object is as the edit that removed it saw it. Only a text or array with the given insertions is as their author had it. */
+/**
+ * An object is as the edit that removed it saw it. Only a text or array with the given insertions is as their author had
+ * it. Insertions are left out if they touch a word or value whose deletion this log would lack.
+ */
 export function removedObjectsIn(rows: readonly Row[], schema: string | undefined): RemovedObjects {
   const replay = new Replay([], schema);
   const hidden = idSetOf(replay.applyAll(rows));
@@ -41,7 +48,25 @@ export function removedObjectsIn(rows: readonly Row[], schema: string | undefine
           const own = items.filter((item) => item.id.client === holder.id.client || isInserted(item));
           return [...entries, ...own].filter(isHidden);
         }
-        const isOwn = items.some(isInserted);
+        const own = items.some(isInserted) ? childrenOf(type, holder, true) : undefined;
+        const roleOf = ({ item }: Unit): Role => {
+          if (!isHidden(item)) return "kept";
+          return arrivals.indexOf(item.id) < (replay.removalOf(item)?.index ?? 0) ? "complete" : "bare";
+        };
+        const shown = new Set(own);
+        const isJoined = joinsWord(
+          partsOf(
+            unitsOf(type, (item) => item.countable && shown.has(item)),
+            roleOf,
+          ),
+        );
+        return [
+          ...entries.flatMap(seenValueOf),
+          ...(own !== undefined && !isJoined ? own : childrenOf(type, holder, false)),
+        ];
+      };
+      const childrenOf = (type: SharedType, holder: Y.Item, isOwn: boolean): Y.Item[] => {
+        const items = [...itemsOf(type)];
         const edits = [
           ...new Set(items.filter(isOwn ? isInserted : isHidden).flatMap((one) => arrivals.of(one.id) ?? [])),
         ];
@@ -49,8 +74,12 @@ export function removedObjectsIn(rows: readonly Row[], schema: string | undefine
         const replaced = union(...concurrent.map((edit) => (isOwn ? edit.listed : edit.deleted)));
         splitAt(transaction, replaced);
         const stays = (item: Y.Item): boolean =>
-          isHidden(item) ? isInserted(item) : Y.isDeleted(replaced, item.id) ? !isOwn : Y.isDeleted(removed, item.id);
-        return [...entries.flatMap(seenValueOf), ...[...itemsOf(type)].filter(stays)];
+          isHidden(item)
+            ? isOwn && isInserted(item)
+            : Y.isDeleted(replaced, item.id)
+              ? !isOwn
+              : Y.isDeleted(removed, item.id);
+        return [...itemsOf(type)].filter(stays);
       };
       const shown = new Set([top!]);
       for (const item of shown)

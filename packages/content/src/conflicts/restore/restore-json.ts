@@ -9,11 +9,11 @@ import type { HiddenContent, Tree } from "../model/assemble.ts";
 import { hashOfValue } from "../model/field-changes.ts";
 import type { FieldChange, Id, Step } from "../model/finding.ts";
 import { ID_FIELDS, NO_IDENTITY, identityOf, isPlainObject } from "../model/identity.ts";
-import { entryOf, jsonTextOf, locate, stepsOf } from "../model/locate.ts";
+import { elementsOf, entryOf, jsonTextOf, locate, stepsOf } from "../model/locate.ts";
 import type { Located } from "../model/locate.ts";
 import { treeValue } from "../model/render.ts";
 import { treeOfStep } from "./rich-text.ts";
-import { joinRuns, positionOf } from "./runs.ts";
+import { forEndOf, joinRuns, positionOf } from "./runs.ts";
 import { leaf } from "../model/trees.ts";
 import { endOf } from "./writer.ts";
 import type { Writer } from "./writer.ts";
@@ -22,6 +22,7 @@ import type { Writer } from "./writer.ts";
 export const REFUSALS = {
   noPlace: "the document no longer has a place for it",
   removed: "it changes an object or list that has been removed or replaced",
+  value: "its author may have replaced a value that the list still has",
   fragment: "it is only a part of a revert; repeat the revert instead",
 } as const;
 
@@ -77,6 +78,10 @@ export function restoreInsertion(writer: Writer, root: SharedType, conflict: Hid
   const located = locate(root, stepsOf(conflict));
   const { parent, plain, gone } = located;
   const isWhole = place.isWhole === true && gone.length === 0;
+  const mayReplace = place.isChange === undefined && !isWhole && place.kind !== "overwritten" && gone.length === 0;
+  const isUnnamed = ({ content }: Tree): boolean => "value" in content && identityOf(content.value) === NO_IDENTITY;
+  const hasValues = runs.some(({ trees }) => trees.some(isUnnamed));
+  if (mayReplace && hasValues && elementsOf(plain.at(-1)?.value ?? parent).length > 0) return REFUSALS.value;
   if (plain.length > 0 && gone.length === 0) {
     const [trees, present] = [joinRuns(runs), isWhole ? [] : (plain.at(-1)!.value as unknown[])];
     return replacePlain(writer, located, trees[0]!.id, [...present, ...trees.map(plainOf)]);
@@ -97,14 +102,14 @@ export function restoreInsertion(writer: Writer, root: SharedType, conflict: Hid
   const [next] = gone;
   const mayHaveMoved = next === undefined || (typeof next.at === "number" && next.identity === undefined);
   const rest = runs.filter((run) => {
-    const position = mayHaveMoved ? positionOf(writer, parent, run) : undefined;
+    const position = mayHaveMoved ? positionOf(writer, parent, run, place.route?.at(-1)?.id) : undefined;
     if (position !== undefined) writer.write(position, run.trees);
     return position === undefined;
   });
   if (rest.length === 0) return undefined;
   const container = recreate(writer, located);
   if (container === undefined) return gone.some(needsContent) ? REFUSALS.removed : REFUSALS.noPlace;
-  writer.write(endOf(container), joinRuns(rest));
+  writer.write(endOf(container), forEndOf(writer, container, rest));
   return undefined;
 }
 

@@ -33,7 +33,7 @@ export function restoreLexical(writer: Writer, root: SharedType, { place, runs }
   const isAlive = place.route !== null && gone.length === 0;
   const rest = runs.filter((run) => {
     const own = isAlive ? after(parent, run.trees[0]!.id) : undefined;
-    const position = own ?? (run.trees.every(isInline) ? positionOf(writer, root, run) : undefined);
+    const position = own ?? (run.trees.every(isInline) ? positionOf(writer, root, run, route.at(-1)?.id) : undefined);
     if (position !== undefined) insert(writer, position, run.trees);
     return position === undefined;
   });

@@ -40,8 +40,9 @@ export function restoreHidden(doc: Y.Doc, conflicts: readonly HiddenContent[], o
   const ordered = conflicts.toSorted(
     (left, right) => (left.place.route?.length ?? 0) - (right.place.route?.length ?? 0),
   );
+  const settled = union(options.settled ?? idSetOf([]), ...conflicts.map(({ ids }) => ids));
   const update = recordUpdate(doc, (transaction) => {
-    const writer = new Writer(transaction, options);
+    const writer = new Writer(transaction, { ...options, settled });
     const back = { ids: idSetOf([]) };
     for (const conflict of ordered) {
       const reason = restoreWhole(writer, conflict, options, back);
@@ -116,7 +117,7 @@ function restoreRich(writer: Writer, root: SharedType, conflict: HiddenContent, 
   if (fragment === undefined) return false;
   const rich = new RichText(fragment, top < 0 ? [] : route.slice(top), trees, options.schema);
   const rest = runs.filter((run) => {
-    const position = positionOf(writer, fragment, run);
+    const position = positionOf(writer, fragment, run, route.at(-1)?.id);
     const fitting = position && [run.trees, withoutFormats(run.trees)].find((each) => rich.accepts(position, each));
     if (fitting !== undefined) writer.write(position!, fitting);
     return fitting === undefined;

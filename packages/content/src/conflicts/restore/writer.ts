@@ -8,14 +8,15 @@
 import { createHash } from "node:crypto";
 import * as encoding from "lib0/encoding";
 import * as Y from "yjs";
-import { splitAt } from "../../model/id-sets.ts";
+import { idSetOf, rangesOf, splitAt } from "../../model/id-sets.ts";
+import type { IdSet } from "../../model/id-sets.ts";
 import type { Formats } from "../../model/units.ts";
-import { itemsOf } from "../../model/items.ts";
+import { findItem, itemsOf } from "../../model/items.ts";
 import type { SharedType } from "../../model/items.ts";
 import { canonicalJson } from "../../model/nodes.ts";
 import type { Tree } from "../model/assemble.ts";
 import { createType, withFormat } from "../model/finding.ts";
-import type { Content } from "../model/finding.ts";
+import type { Content, Id } from "../model/finding.ts";
 
 /** In `parent`, after `left` or at the start. With a key, it is the value of that key. */
 export interface Position {
@@ -29,11 +30,14 @@ export interface WriterOptions {
   readonly fence: ReadonlySet<number>;
   /** Writes everything under this id instead. */
   readonly client?: number | undefined;
+  /** The content of the conflicts that have been resolved, or are being restored. */
+  readonly settled?: IdSet | undefined;
 }
 
 export class Writer {
   readonly transaction: Y.Transaction;
   readonly #options: WriterOptions;
+  readonly #restored = new Map<number, boolean>();
 
   constructor(transaction: Y.Transaction, options: WriterOptions) {
     this.transaction = transaction;
@@ -83,20 +87,42 @@ export class Writer {
     return Y.getItem(this.transaction.doc.store, Y.createID(client, clock));
   }
 
+  isSettled(id: Id): boolean {
+    return Y.isDeleted(this.#options.settled ?? idSetOf([]), Y.createID(...id));
+  }
+
+  /** Whether a restore has written these characters, as their client id proves. In doubt, it has not. */
+  isRestored({ id: { client }, parent }: Y.Item): boolean {
+    if (!this.#restored.has(client)) {
+      const { origin, rightOrigin } = findItem(this.transaction.doc, Y.createID(client, 0)) ?? {};
+      const position = positionText(parent as SharedType, undefined, origin, rightOrigin);
+      const sources = rangesOf(this.#options.settled ?? idSetOf([]));
+      this.#restored.set(
+        client,
+        sources.some(({ id }) => derivedId([id.client, id.clock], position, 0) === client),
+      );
+    }
+    return this.#restored.get(client)!;
+  }
+
   #derive(source: unknown, { parent, left, key }: Position, right: Y.Item | null): number {
     const { client, fence } = this.#options;
     if (client !== undefined) return client;
-    const position = JSON.stringify([parent._item?.id ?? Y.findRootTypeKey(parent), key, left?.lastId, right?.id]);
-    const bytes = encoding.encode((encoder) => encoding.writeAny(encoder, source as never));
+    const position = positionText(parent, key, left?.lastId, right?.id);
     for (let round = 0; ; round++) {
-      const id = createHash("sha256")
-        .update(`yarrow restore 1 ${round}${position}`)
-        .update(bytes)
-        .digest()
-        .readUInt32BE();
+      const id = derivedId(source, position, round);
       if (!fence.has(id) && !this.transaction.doc.store.clients.has(id)) return id;
     }
   }
+}
+
+function positionText(parent: SharedType, key: string | undefined, left?: Y.ID | null, right?: Y.ID | null): string {
+  return JSON.stringify([parent._item?.id ?? Y.findRootTypeKey(parent), key, left, right]);
+}
+
+function derivedId(source: unknown, position: string, round: number): number {
+  const bytes = encoding.encode((encoder) => encoding.writeAny(encoder, source as never));
+  return createHash("sha256").update(`yarrow restore 1 ${round}${position}`).update(bytes).digest().readUInt32BE();
 }
 
 export function endOf(parent: SharedType): Position {

@@ -56,7 +56,8 @@ export function restoreOptions(
     (read ??= removedObjectsIn(readWholeLog(store, { name, incarnation: incarnationOf(store, name) }), schema))(
       ...wanted,
     );
-  return { schema, fence: fenceOf(store.readDocument(name)), removed: hasHistory ? removed : undefined };
+  const settled = readRecorded(store, name).resolved;
+  return { schema, settled, fence: fenceOf(store.readDocument(name)), removed: hasHistory ? removed : undefined };
 }
 
 /** The `changes` of each conflict that has some. Those that can replace values come first, in case a limit is reached. */

@@ -21,7 +21,6 @@ import {
   restoreBlocks,
 } from "@yarrow/content/algorithms";
 import type { EditTarget, EditedRoot, LateContent, RecordedEdit } from "@yarrow/content/algorithms";
-import { decodeIdSet, encodeIdSet, union } from "@yarrow/content/conflicts";
 import type { HiddenByWrite } from "@yarrow/content/conflicts";
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
@@ -38,6 +37,7 @@ import type {
   Carried,
   ContentEdit,
   ContentRead,
+  Observed,
   PreparedEdit,
   Removal,
   RenderedContent,
@@ -186,15 +186,22 @@ function convert(folder: string, name: string, ...requests: ContentEdit[]): Uint
 }
 
 /** Repeats a committed write, which carries the edits that have arrived in its removed blocks. Undefined if it cannot. */
-function carry(store: SqliteStore, name: string, removal: Removal): Carried | undefined {
+function carry(
+  store: SqliteStore,
+  name: string,
+  removal: Removal,
+  { deletions, through }: Observed,
+): Carried | undefined {
   const { request, ids, incarnation } = removal;
   const isKnown = store.prunedThrough() <= removal.after && store.readDocument(name)?.incarnation === incarnation;
-  const since = isKnown ? readSince(store, removal, removal.sinceMs) : undefined;
+  const since = isKnown ? readSince(store, removal, removal.sinceMs, through) : undefined;
   if (since === undefined) return undefined;
-  const inside = encodeIdSet(union(decodeIdSet(ids.inside), readRecorded(store, name).resolved));
-  const restored = restoreBlocks({ ...ids, inside }, since.earlier, since.later);
+  const later = since.later.map(({ update }) => update);
+  const local = new Set(since.later.flatMap(({ source, update }) => (source === "local" ? [update] : [])));
+  const { resolved } = readRecorded(store, name);
+  const restored = restoreBlocks(ids, since.earlier, later, { resolved, local, deletions });
   if (restored === undefined || restored.late.added.clients.size === 0) return undefined;
-  const current = { ...readCurrent(store, name), parts: [...since.earlier, ...since.later] };
+  const current = { ...readCurrent(store, name), parts: [...since.earlier, ...later] };
   const repeated = unlessRefused(() =>
     prepare(name, request, current, readBase(store, name, request.base!, current), restored.late),
   );

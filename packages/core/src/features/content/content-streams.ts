@@ -10,6 +10,7 @@ import type { RootStream, StreamRequest } from "@yarrow/content/algorithms";
 import type { IdSet } from "@yarrow/content/conflicts";
 import { DOCUMENT_BYTES_MAX, YarrowError, isAlive } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
+import type { Replica } from "@yarrow/replica";
 import { applyParts } from "@yarrow/replica/content";
 import * as Y from "yjs";
 import type { ContentWriteOptions, WriteResult } from "../../api/content.ts";
@@ -40,6 +41,7 @@ import { WriteRefusedError } from "../../documents/evicted.ts";
 
 export interface ContentStreamsParts {
   readonly store: SqliteStore;
+  readonly replica: Pick<Replica, "watchEdits">;
   readonly writer: Writer;
   readonly tasks: TaskRunner;
   readonly editorSchema: string | undefined;
@@ -51,6 +53,7 @@ interface Copy {
   readonly handle: LiveDocument;
   readonly lease: Lease;
   readonly memory: StreamMemory;
+  unwatch?: () => void;
 }
 
 /**
@@ -176,6 +179,7 @@ export class ContentStreams {
         openStream(doc, { ...request, onCarried, reserve: memory.reserveItems }),
       );
       opened = stream;
+      this.#watch(copy, stream);
       memory.addItems(stream.parsedItems);
       await nextTurn();
       let unsaved = 0;
@@ -207,6 +211,17 @@ export class ContentStreams {
     }
   }
 
+  #watch(copy: Copy, { follower }: RootStream): void {
+    if (follower === undefined) return;
+    const { handle } = copy;
+    const { admit } = handle;
+    copy.unwatch = this.#parts.replica.watchEdits(handle.name, (edit) => follower.noteSent(edit));
+    handle.admit = (update) => {
+      admit?.(update);
+      follower.noteUpdate(update);
+    };
+  }
+
   async #resolve(handle: LiveDocument, typing: IdSet): Promise<void> {
     const { store, writer } = this.#parts;
     const { resolve } = await import("../conflicts/open-conflicts.ts");
@@ -217,7 +232,8 @@ export class ContentStreams {
   }
 }
 
-function close({ handle, lease }: Copy): void {
+function close({ handle, lease, unwatch }: Copy): void {
+  unwatch?.();
   lease.release();
   // Updates that are already on their way would no longer be charged.
   handle.abandon();

@@ -1,5 +1,5 @@
 /** The arguments and results of the tasks in `content-jobs.ts`. */
-import type { RemovedIds, RootEdit } from "@yarrow/content";
+import type { KnownDeletions, RemovedIds, RootEdit } from "@yarrow/content";
 import type { Incarnation } from "@yarrow/protocol";
 import type { ArrivalSequence } from "@yarrow/replica";
 import type { ContentFormat, ContentWarning } from "../../api/content.ts";
@@ -45,6 +45,12 @@ export interface Removal {
   readonly ids: RemovedIds;
   /** The request, with a base that makes the same edit again. */
   readonly request: ContentEdit;
+}
+
+/** What the peer's own clients have deleted in a write's removed blocks, up to a position of the log. */
+export interface Observed {
+  readonly deletions: KnownDeletions | undefined;
+  readonly through: ArrivalSequence;
 }
 
 /** The edit that merges late typing, unless the document has it already, and the writes that close its conflict. */

@@ -4,8 +4,8 @@
  * The search for conflicts finds such typing. While the peer that made the write remembers the request, it repeats the
  * write, which carries the typing to the block's copy and resolves the conflict. Repeating it twice changes nothing.
  */
-import { decodeIdSet, intersection } from "@yarrow/content";
-import type { Actor } from "@yarrow/replica";
+import { AuthorDeletions, decodeIdSet, intersection } from "@yarrow/content";
+import type { Actor, Replica } from "@yarrow/replica";
 import type { Cache } from "../../base/caches/cache.ts";
 import type { Writer } from "../../documents/writer.ts";
 import type { RunTask } from "../../engine/tasks.ts";
@@ -15,32 +15,46 @@ import type { Removal } from "./content-work.ts";
 import type { LargeWork } from "./large-work.ts";
 import { WriteRefusedError } from "../../documents/evicted.ts";
 
-/** What a remembered write counts besides its content. */
+/** What a remembered write counts besides its content, and for each range of its deletions. */
 const ENTRY_CHARACTERS = 256;
+const RANGE_CHARACTERS = 32;
+
+interface LateEditsParts {
+  readonly store: SqliteStore;
+  readonly replica: Pick<Replica, "watchEdits">;
+  readonly writer: Writer;
+  readonly large: LargeWork;
+}
+
+interface Remembered {
+  readonly by: Actor;
+  readonly deletions: AuthorDeletions;
+  readonly unwatch: () => void;
+}
 
 export class LateEdits {
-  readonly #store: SqliteStore;
-  readonly #writer: Writer;
+  readonly #parts: LateEditsParts;
   readonly #run: RunTask<typeof TASKS>;
-  readonly #large: LargeWork;
-  readonly #removals: Cache<Removal, Actor>;
+  readonly #removals: Cache<Removal, Remembered>;
 
-  constructor(store: SqliteStore, writer: Writer, run: RunTask<typeof TASKS>, large: LargeWork) {
-    this.#store = store;
-    this.#writer = writer;
+  constructor(parts: LateEditsParts, run: RunTask<typeof TASKS>) {
+    this.#parts = parts;
     this.#run = run;
-    this.#large = large;
-    this.#removals = store.caches.of("late-edits");
+    this.#removals = parts.store.caches.of<Removal, Remembered>("late-edits", {
+      onRemoved: (_removal, { unwatch }) => unwatch(),
+    });
   }
 
-  /** Call it when the write is committed. */
+  /** Call it before the write is submitted, because a user's deletion may follow it in the same commit. */
   remember(removal: Removal, by: Actor): void {
-    const { request, ids } = removal;
-    const baseBytes = typeof request.base === "object" ? request.base.update.length : 0;
-    const size = request.source.length + baseBytes + ids.blocks.length + ids.inside.length + ENTRY_CHARACTERS;
-    this.#removals.set(removal, by, size);
+    const { blocks, shown } = removal.ids;
+    this.#keep(removal, by, new AuthorDeletions(decodeIdSet(blocks), decodeIdSet(shown)));
     // A write cannot be repeated once its history has expired.
-    this.#removals.deleteWhile(({ after }) => after < this.#store.prunedThrough());
+    this.#removals.deleteWhile(({ after }) => after < this.#parts.store.prunedThrough());
+  }
+
+  forget(removal: Removal): void {
+    this.#removals.delete(removal);
   }
 
   /** `containers` are the encoded ids of the types around hidden content. Resolves to whether any was merged. */
@@ -50,24 +64,42 @@ export class LateEdits {
       ([removal]) => removal.name === name && intersection(decodeIdSet(removal.ids.blocks), reached).clients.size > 0,
     );
     let hasMerged = false;
-    for (const [removal, by] of removals) if (await this.#repeat(removal, by).catch(unlessRefused)) hasMerged = true;
+    for (const entry of removals) if (await this.#repeat(...entry).catch(unlessRefused)) hasMerged = true;
     return hasMerged;
   }
 
-  #repeat(removal: Removal, by: Actor): Promise<boolean> {
+  #keep(removal: Removal, by: Actor, deletions: AuthorDeletions): void {
+    const ranges = deletions.size;
+    const unwatch = this.#parts.replica.watchEdits(removal.name, (edit) => {
+      deletions.note(edit);
+      if (deletions.size !== ranges && this.#removals.peek(removal) !== undefined) this.#keep(removal, by, deletions);
+    });
+    const size = sizeOf(removal) + ranges * RANGE_CHARACTERS;
+    if (!this.#removals.set(removal, { by, deletions, unwatch }, size)) unwatch();
+  }
+
+  #repeat(removal: Removal, { by, deletions }: Remembered): Promise<boolean> {
     const { name } = removal;
-    return this.#writer.change(name, {}, async (document) => {
+    const { store, writer, large } = this.#parts;
+    return writer.change(name, {}, async (document) => {
       // If repeating the write exceeds the worker's limits, the typing stays a conflict.
-      const carried = await this.#large
-        .run(name, 0, () => this.#run("carry", name, removal))
-        .catch(() => this.#removals.delete(removal));
+      const carried = await large
+        .run(name, 0, () =>
+          this.#run("carry", name, removal, { deletions: deletions.known, through: store.lastSequence() }),
+        )
+        .catch(() => this.forget(removal));
       if (carried === undefined) return false;
       const outcome = carried.edit && (await document.submit({ ...carried.edit, isRepeat: true }, { by, copies: 0 }));
       if (outcome?.state === "moved") return false;
-      await Promise.all(carried.resolution.map((write) => this.#writer.merge(write, { by: "peer", copies: 0 }, name)));
+      await Promise.all(carried.resolution.map((write) => writer.merge(write, { by: "peer", copies: 0 }, name)));
       return true;
     });
   }
+}
+
+function sizeOf({ request: { source, base }, ids: { blocks, inside, shown } }: Removal): number {
+  const baseBytes = typeof base === "object" ? base.update.length : 0;
+  return source.length + baseBytes + blocks.length + inside.length + shown.length + ENTRY_CHARACTERS;
 }
 
 /** Typing that a rule refuses in its new place stays a conflict. */

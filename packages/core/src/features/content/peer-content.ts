@@ -5,6 +5,7 @@
 import { CONTENT_BYTES_MAX, DELETED_SINCE, formatBase, parseBase, stringifyJson, unknownBase } from "@yarrow/content";
 import { DOCUMENT_BYTES_MAX, YarrowError } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
+import type { Replica } from "@yarrow/replica";
 import type { ContentFormat, ContentWriteOptions, ReadOptions, ReadResult, WriteResult } from "../../api/content.ts";
 import type { PastDocument } from "../../api/history.ts";
 import type { Wanted } from "../../engine/aspects.ts";
@@ -23,6 +24,7 @@ import type { SmallWritesParts } from "./small-writes.ts";
 import type { Acting } from "../../documents/actor.ts";
 
 export interface PeerContentParts extends SmallWritesParts {
+  readonly replica: Pick<Replica, "watchEdits">;
   readonly writer: Writer;
   readonly large: LargeWork;
   /** The configured schema specification as JSON text. */
@@ -72,7 +74,7 @@ export class PeerContent {
     this.#large = parts.large;
     this.#streams = new ContentStreams(parts);
     this.#small = new SmallWrites(parts);
-    this.lateEdits = new LateEdits(parts.store, parts.writer, this.#run, this.#large);
+    this.lateEdits = new LateEdits(parts, this.#run);
   }
 
   /** See `Peer.read`. */
@@ -267,13 +269,15 @@ export class PeerContent {
     const { root, others, warnings, changed, ownClient, incarnation, stateVector, madeOn } = answer;
     const { update = EMPTY_UPDATE, ends, removal, repeatBase, conflicts = [] } = answer;
     const sender = ownClient === undefined ? undefined : { client: ownClient, isSync: false };
+    const isRepeatable = removal !== undefined && repeatBase !== undefined;
+    const repeatable = isRepeatable && {
+      ...removal,
+      request: { ...request, base: base ?? repeatBase, own: undefined },
+    };
+    let isCommitted = false;
     const committed = (): void => {
+      isCommitted = true;
       onCommitted();
-      if (removal !== undefined && repeatBase !== undefined)
-        this.lateEdits.remember(
-          { ...removal, request: { ...request, base: base ?? repeatBase, own: undefined } },
-          options.by,
-        );
     };
     if (conflicts.length > 0) {
       await writer.askRules(name, { update, incarnation, stateVector }, options);
@@ -294,7 +298,10 @@ export class PeerContent {
       ends: own,
       onCommitted: committed,
     };
-    const outcome = await document.submit(edit, options);
+    if (repeatable) this.lateEdits.remember(repeatable, options.by);
+    const outcome = await document.submit(edit, options).finally(() => {
+      if (repeatable && !isCommitted) this.lateEdits.forget(repeatable);
+    });
     if (outcome.state !== "saved") return undefined;
     const { token, transition } = outcome;
     const bases = transition && { baseBefore: formatBase(transition.before), baseAfter: formatBase(transition.after) };

@@ -127,26 +127,29 @@ it("[CNF16] an object is not listed if each changed field is ignored or equals t
 });
 
 describe.each([
-  ["typing", (cell) => cell.get("source").insert(1, "x"), { source: "ax = 1" }],
+  ["typing", (cell) => cell.get("source").insert(1, "x"), { source: "ax = 1" }, { source: "a = 1 x" }],
+  ["a new word", (cell) => cell.get("source").insert(1, " x"), { source: "a x = 1" }],
   ["a correction", (cell) => cell.get("source").applyDelta([{ delete: 1 }, { insert: "b" }]), { source: "b = 1" }],
   ["a new field", (cell) => cell.set("tag", "slow"), { tag: "slow" }],
-  ["a new element", (cell) => cell.get("outputs").unshift([0]), { outputs: [0, 1] }],
+  ["a new element", (cell) => cell.get("outputs").unshift([0]), { outputs: [0, 1] }, "refused"],
   ["a replaced element", (cell) => replaceLast(2)(cell.get("outputs")), { outputs: [2] }],
-])("%s in a removed object", (_what, change, fields) => {
+])("%s in a removed object", (_what, change, fields, lateFields = fields) => {
   const cells = () => ["a", "b"].map((id) => mapOf({ id, source: new Y.Text("a = 1"), outputs: Y.Array.from([1]) }));
   const changes = [removeFirst, (list) => change(list.get(0))];
 
   it.each([
     ["after", changes],
     ["before", changes.toReversed()],
-  ])("[CNF13] that arrives %s the removal brings it back whole, or is refused", async (_when, ordered) => {
+  ])("[CNF13] that arrives %s the removal brings it back whole, or is refused", async (when, ordered) => {
     const peer = await meet(cells(), ordered);
     const [[conflict], [other]] = [await peer.conflicts(), await listAt(peer)];
     const guest = caller(peer, "guest");
     expect(await (await guest("GET", "/conflicts/a")).text()).not.toContain("= 1");
     expect((await guest("POST", `/conflicts/a?conflict=${conflict.id}`)).status).toBe(409);
     await restoreAsListed(peer, conflict);
-    expect(await listAt(peer)).toEqual([{ ...other, id: "a", ...fields }, other]);
+    // After the removal, the log does not show whether an insertion has replaced its neighbour.
+    const expected = when === "after" ? lateFields : fields;
+    expect(await listAt(peer)).toEqual(expected === "refused" ? [other] : [{ ...other, id: "a", ...expected }, other]);
   });
 });
 

@@ -357,15 +357,19 @@ it("a write is forgotten once its history has expired", async () => {
   const blocks = encodeIdSet({ clients: new Map([[1, [{ clock: 0, len: 1 }]]]) });
   let prunedThrough = 0;
   const writer = { change: async (name) => void repeated.push(name) };
-  const edits = new LateEdits({ prunedThrough: () => prunedThrough, caches: openCaches() }, writer);
+  const watched = new Set();
+  const replica = { watchEdits: (name) => (watched.add(name), () => watched.delete(name)) };
+  const store = { prunedThrough: () => prunedThrough, caches: openCaches() };
+  const edits = new LateEdits({ store, replica, writer });
   const remember = (name, after) =>
-    edits.remember({ name, after, request: { source: "" }, ids: { blocks, inside: "" } });
+    edits.remember({ name, after, request: { source: "" }, ids: { blocks, inside: "", shown: blocks } });
   remember("expired", 4);
   remember("recent", 5);
   prunedThrough = 5;
   remember("new", 6);
   for (const name of ["expired", "recent", "new"]) await edits.carry(name, blocks);
   expect(repeated).toEqual(["recent", "new"]);
+  expect([...watched]).toEqual(["recent", "new"]);
 });
 
 describe("a field that arrives after its element has moved", () => {
