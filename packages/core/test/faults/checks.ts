@@ -64,7 +64,9 @@ const EXCUSED_JOINS = {
 
 function torn({ name, id, text }, ledger) {
   const isExcused = (run) => Object.values(EXCUSED_JOINS).some((excuses) => excuses(run, ledger));
-  return (text.match(/\S+/g) ?? [])
+  // The documents of `same-name.ts` begin with a title, which a stop may have left unfinished.
+  const typed = text.replaceAll(/Tit(le)?/g, " ");
+  return (typed.match(/\S+/g) ?? [])
     .filter((run) => !ledger.words.has(run) && !isExcused(run))
     .map((run) => `torn: nobody wrote ${run} in ${name} ${id ?? ""}`);
 }

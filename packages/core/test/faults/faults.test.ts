@@ -139,6 +139,8 @@ describe("the checks of the fault test", () => {
       await run.heal();
       const [[word], [version]] = [ledger.words.values(), ledger.versions.values()];
       expect(await whenAltered(word, { timesMax: 0 })).toEqual(["doubled"]);
+      expect(await whenAltered(ledger.words, { has: () => false })).toEqual(["torn"]);
+      delete ledger.words.has;
       expect(await whenAltered(word, { authors: new Set(["nobody"]) })).toEqual(["misattributed"]);
       expect(await whenAltered(word, { isErased: true })).toEqual(["not erased"]);
       expect(await whenAltered(version, { isRemoved: true })).toEqual(["version back"]);
