@@ -1,5 +1,6 @@
 /** Ann's draft is refused, and Bob creates a record of the same name, which Ann has open as a document. */
 import { expect, it } from "vitest";
+import * as Y from "yjs";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
@@ -12,13 +13,13 @@ useIndexedDb();
 const NAME = "pumps/1";
 const validate = { "pumps/": ({ after }) => (after?.data?.price > 100 ? "Too expensive" : undefined) };
 
-it("[COL360] a draft takes none of the values that its document has received", async () => {
+it("[COL360] a draft takes none of the values that its document has received, and keeps those that they hide", async () => {
   const peer = await startPeer({ authorize, validate, query: false });
   const offline = crypto.randomUUID();
   const first = await loadPumps([peer], { offline });
   const draft = first.client.open(NAME);
   await until(() => draft.state.connection === "connected");
-  await first.pumps.patch(NAME, { price: 500 });
+  await first.pumps.patch(NAME, { price: 500, note: "Ann's" });
   await until(() => !!first.pumps.state.records[0].refused);
   first.client.close();
   // The next page has no list yet, so only the document receives Bob's record.
@@ -26,7 +27,10 @@ it("[COL360] a draft takes none of the values that its document has received", a
   const client = startClient({ peers: [wire.url], token: "ann", offline });
   const form = client.open(NAME);
   await until(() => form.isRefused);
-  await put(peer, NAME, { owner: "Bob" });
+  // Of two concurrent values, that of the higher client id wins.
+  const bobs = Object.assign(new Y.Doc(), { clientID: 2 ** 32 - 1 });
+  for (const field of ["owner", "note"]) bobs.getMap("data").set(field, "Bob's");
+  await peer.importUpdate(NAME, Y.encodeStateAsUpdate(bobs));
   await until(() => form.doc.getMap("data").has("owner"));
   wire.cut();
   form.provider.disconnect();
@@ -35,7 +39,8 @@ it("[COL360] a draft takes none of the values that its document has received", a
   await peer.delete(NAME);
   await pumps.patch(NAME, { price: 50 });
   wire.mode = "up";
-  await expect.poll(() => stored(peer, NAME)).toEqual({ price: 50 });
+  await until(async () => !!(await stored(peer, NAME)));
+  expect(await stored(peer, NAME)).toEqual({ price: 50, note: "Ann's" });
 });
 
 it("[COL360] a draft gives nothing to Bob's record, whose erasure it would undo", async () => {

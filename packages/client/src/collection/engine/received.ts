@@ -5,9 +5,10 @@ import { EMPTY_UPDATE, absorb, load } from "../updates.ts";
 
 /**
  * What the document adds to `state`, without the content that it has from a peer, and without edits that depend on that.
- * Undefined if `state` lacks no such content.
+ * The user's values that have lost to such content stay. Undefined if `state` lacks no such content.
  */
-export function withoutReceived({ doc, acknowledgements }: OpenDocument, state: Uint8Array): Uint8Array | undefined {
+export function withoutReceived(document: OpenDocument, state: Uint8Array): Uint8Array | undefined {
+  const { doc, acknowledgements, hidden } = document;
   const copy = load(state);
   const known = Y.decodeStateVector(Y.encodeStateVector(copy));
   const others = [...doc.store.clients.keys()].filter((client) => {
@@ -17,7 +18,7 @@ export function withoutReceived({ doc, acknowledgements }: OpenDocument, state: 
   });
   if (!others.length) return undefined;
   for (const client of others) known.set(client, Y.getState(doc.store, client));
-  return absorb(copy, Y.encodeStateAsUpdate(doc, Y.encodeStateVector(known))) ?? EMPTY_UPDATE;
+  return absorb(copy, hidden.encode(Y.encodeStateVector(known))) ?? EMPTY_UPDATE;
 }
 
 /** Whether a peer's update or a concurrent edit has removed content from the document that `state` does not list as deleted. */
