@@ -115,6 +115,8 @@ export class DocumentBridge {
       if (document.state.readOnly && document.state.connection === "connected") continue;
       const { clients } = document.doc.store;
       const creates = !clients.size && !writersOf(base).length;
+      // It could never apply the patch if the creation were discarded, and no peer would take its state then.
+      if (!creates && creator !== undefined && !clients.has(creator)) continue;
       if (update && (creates || sharesWriter(document, base))) document.adopt(update);
     }
   }
