@@ -447,6 +447,7 @@ program
   .description("write, read and find JSON records over HTTP, beside CouchDB if couchdb is on the PATH")
   .option("--records <n>", "records of each kind of work", count, 5_000)
   .option("--large <n>", "records of the import and the large table", count, 100_000)
+  .option("--runs <n>", "runs, of which each figure is the median", count, 3)
   .action(async (chosen: Omit<BackendOptions, "progress">) => {
     await conclude("backend", (progress) => runBackend({ ...chosen, progress }));
   });

@@ -9,6 +9,7 @@ import { REPOSITORY, generate, readRun } from "../src/report/report.ts";
 import { SECTIONS } from "../src/report/sections.ts";
 import { RUNS_TABLE, readResult, saveResult } from "../src/output/results.ts";
 import { makeScratch } from "../src/scratch.ts";
+import { FEATURE_FIGURES } from "../src/workloads/features/features.ts";
 import { EVENTS } from "../src/workloads/second-year/events.ts";
 
 const machine = {
@@ -36,10 +37,15 @@ async function pageOf(results) {
 
 test("the page shows a result's table without targets, its command, the machine, the versions and the commit", async () => {
   const page = await pageOf({ crowd: resultOf([["a|b", 1.234, null, 2, 99]]) });
-  expect(page).toContain(
-    "| a\\|b | 1.2 | – | 2 | Measured with release 1.2.3. Command: `npm run bench -- compare --only crowd`",
-  );
-  for (const words of ["A processor", "commit abc123", "load average was 7", `node ${process.version}`, "yjs 13."])
+  expect(page).toContain("| a\\|b | 1.2 | – | 2 | Command: `npm run bench -- compare --only crowd`");
+  for (const words of [
+    "Measured with release 1.2.3",
+    "A processor",
+    "commit abc123",
+    "load average was 7",
+    `node ${process.version}`,
+    "yjs 13.",
+  ])
     expect(page).toContain(words);
   expect(page).not.toMatch(/NaN|undefined|measured separately|smoke test/);
 });
@@ -126,15 +132,39 @@ test("the page names the machine of a result that was measured on another one", 
   expect(page).toContain("measured separately, at commit abc123, on this machine: Another processor");
 });
 
+test("the page names the release and the stolen time once", async () => {
+  const stolen = (percent) => ({
+    notes: [`The virtual machine's host took ${percent} % of the CPU time, so timings are rough.`],
+  });
+  const page = await pageOf({ ingest: resultOf(INGEST, stolen("10.5")), crowd: resultOf([], stolen("2.0")) });
+  expect(page.match(/Measured with|timings are rough/g)).toEqual(["Measured with", "timings are rough"]);
+  expect(page).toContain("During 2 of the results, the virtual machine's host took up to 10.5 %");
+});
+
 test("the README and each section name the release of their own result", async () => {
   const run = await readRun();
   const { result } = run["day-cluster"];
-  const dayCluster = new Figures({ ...result, machine: { ...result.machine, release: "4.5.6" } });
+  const later = { ...result.machine, release: "4.5.6", measuredAt: "9999" };
+  const dayCluster = new Figures({ ...result, machine: later });
   const files = await generate({ ...run, "day-cluster": dayCluster });
   expect(files.get("README.md").replaceAll("\n", " ")).toContain("peers of release 4.5.6");
-  expect(files.get("docs/BENCHMARKS.md").match(/(?<=release 4\.5\.6\. Command: ).*/g)).toEqual([
+  expect(files.get("docs/BENCHMARKS.md").match(/(?<=release 4\.5\.6\.\s+Command: ).*/g)).toEqual([
     expect.stringContaining("--only day-cluster"),
   ]);
+});
+
+test("a feature is planned only with a load at which 99 % of the keystrokes took at most 100 ms", async () => {
+  const run = await readRun();
+  const result = structuredClone(run.features.result);
+  const setDelays = (label, ...delaysMs) => {
+    for (const [at, { head: columns, rows }] of result.tables.entries())
+      rows.find(([first]) => first === label)[columns.indexOf(FEATURE_FIGURES.key)] = delaysMs[at];
+  };
+  setDelays("tokens", 101, 100);
+  setDelays("none", 101, 101);
+  const guide = (await generate({ ...run, features: new Figures(result) })).get("docs/guides/capacity-planning.md");
+  expect(guide).toContain("| tokens | 375 | 750 |");
+  expect(guide).toContain("| none | – | – |");
 });
 
 test("a new result names the release in package.json", async () => {

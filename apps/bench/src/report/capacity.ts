@@ -4,11 +4,11 @@ import { dayLabel } from "../workloads/compare/day-rows.ts";
 import { DEVICE_FIGURES, LOADS, type LoadName, deviceRow, scaled } from "../workloads/devices/devices.ts";
 import { FEATURE_FIGURES, SETUPS } from "../workloads/features/features.ts";
 import { EVENTS, type EventKind, isTimed } from "../workloads/second-year/events.ts";
-import { costColumn, heapColumn } from "../workloads/second-year/second-year.ts";
+import { costColumn } from "../workloads/second-year/second-year.ts";
 import { SERVICE_FIGURES, serviceColumn } from "../workloads/spaces/service.ts";
 import { describeProcessor, hasSameProduct } from "../measuring/machine.ts";
 import { type Cell, formatFigure, formatMarkdown } from "../output/table.ts";
-import type { Figures, Run } from "./figures.ts";
+import { type Figures, type Run, numberOf } from "./figures.ts";
 import { wrap } from "./markdown.ts";
 import { PLAN } from "./plan.ts";
 
@@ -42,11 +42,26 @@ export function planningValues(run: Run): string[] {
 export function featureCosts(run: Run): string[] {
   const { features } = run;
   const rows = Object.values(SETUPS).map(({ label }) => {
-    const rate = Math.min(rateOfOneSpace(run), rounded(1_000 / features.number(label, FEATURE_FIGURES.processor)));
+    const onOneCore = rounded(1_000 / features.number(label, FEATURE_FIGURES.processor));
+    const rate = Math.min(rateOfOneSpace(run), onOneCore, rateWithinDelay(features, label));
     return [label, rate, rate / UPDATES_PER_TAB, about(features.number(label, FEATURE_FIGURES.memory))];
   });
   const memory = `peak MB with ${features.option("typists")} typists`;
   return [formatMarkdown(["features", "updates per second", "open tabs", memory], rows)];
+}
+
+/**
+ * The limit that the delay of keystrokes sets: none if the largest load kept it, and otherwise the keystrokes that each peer
+ * took in the next load that did. The benchmark has a table for each number of peers, which share its typists.
+ */
+function rateWithinDelay(features: Figures, label: string): number {
+  const kept = features.tables.findIndex(({ head, rows }) => {
+    const delayMs = rows.find(([first]) => first === label)?.[head.indexOf(FEATURE_FIGURES.key)];
+    return numberOf(delayMs) <= KEYSTROKE_MS_MAX;
+  });
+  if (kept === 0) return Infinity;
+  if (kept === -1) return Number.NaN;
+  return Math.round(features.size("typists") / features.size("peers", kept)) * (1_000 / KEY_INTERVAL_MS);
 }
 
 /** A steady load counts half, which leaves time for bursts. A failover is such a burst. A load with faults gives no value. */
@@ -92,10 +107,9 @@ export function ageCosts({ "second-year": year }: Run): string[] {
         (row, node) =>
           year.number(row, costColumn(node, "later", unit)) / year.number(row, costColumn(node, "first", unit)),
       );
-    const heapKB = worst(kinds, (row, node) => year.number(row, heapColumn(node, owner)) / 1_000);
-    return [owner, `${growth("ms")}×`, `${growth("kB")}×`, `${heapKB} KB`];
+    return [owner, `${growth("ms")}×`, `${growth("kB")}×`];
   });
-  return [formatMarkdown(["worst event", "time", "bytes", "retained heap"], rows)];
+  return [formatMarkdown(["worst event", "time", "bytes"], rows)];
 }
 
 export function memoryUse({ day, spaces, service, "service-limited": limited, growth, backend }: Run): string[] {

@@ -10,7 +10,7 @@ import { formatMarkdown } from "../output/table.ts";
 import { IMAGES } from "./chart.ts";
 import type { Figures, Run } from "./figures.ts";
 import { wrap } from "./markdown.ts";
-import { PLAN } from "./plan.ts";
+import { PLAN, REMARKS } from "./plan.ts";
 import { SECTIONS, type Section, linkTo } from "./sections.ts";
 import { weaknesses } from "./weaknesses.ts";
 
@@ -20,6 +20,9 @@ const CONDITIONS = `Servers and clients are real processes that share this machi
   comes from a single measurement. Delays,
   and above all their 99th percentiles, can vary severalfold between runs. A dash means that there is no figure, and a cost
   that came out below zero is printed as 0.`;
+
+/** The note that `main.ts` adds to a result. */
+const STOLEN_TIME = /host took ([\d.]+) % of the CPU time/u;
 
 const FAULT_TESTS = [
   ["`chaos`", "Kills peers while clients write, and looks for every edit that a client has seen."],
@@ -50,9 +53,10 @@ export function benchmarksPage(run: Run): string {
       ["question", "result"],
       SECTIONS.map((section) => [section.question, linkTo(section)]),
     ),
-    wrap(`\`npm run bench -- all\` measured the results on ${machine.measuredAt.slice(0, 10)}, ${origin(machine)}. The load
-      average was ${machine.load} when it began. [The benchmarks' README](../apps/bench/README.md) explains how to repeat it.
-      ${separate === 0 ? "" : mixed}
+    wrap(`Measured with release ${machine.release} by \`npm run bench -- all\` on ${machine.measuredAt.slice(0, 10)},
+      ${origin(machine)}. The load average was ${machine.load} when it began. ${stolenTime(run)}
+      [The benchmarks' README](../apps/bench/README.md) explains how to repeat the run.
+      ${REMARKS[machine.commit] ?? ""} ${separate === 0 ? "" : mixed}
 
       ${CONDITIONS}`),
     "## Where Yarrow is slower or larger",
@@ -69,7 +73,8 @@ function describe({ name, title, method, hasChart }: Section, figures: Figures, 
   const { result, tables } = figures;
   const command = `Command: \`npm run bench -- ${PLAN.find((one) => one.name === name)!.command}\``;
   if (result === undefined) return [`## ${title}`, "**This result was not measured.**", command];
-  const notes = [...(result.notes ?? [])];
+  const notes = (result.notes ?? []).filter((note) => !STOLEN_TIME.test(note));
+  if (result.machine.release !== common.release) notes.push(`Measured with release ${result.machine.release}.`);
   const difference = differenceOf(result.machine, common);
   if (difference !== undefined) notes.push(`This result was measured separately, ${difference}.`);
   if (result.small) notes.push("**This was a smoke test at a small size, not a measurement.**");
@@ -82,8 +87,16 @@ function describe({ name, title, method, hasChart }: Section, figures: Figures, 
     ]),
     ...(hasChart ? [`![The same figures as bar charts](${IMAGES}/${name}.svg)`] : []),
     ...notes.map(wrap),
-    `Measured with release ${result.machine.release}. ${command}`,
+    command,
   ];
+}
+
+function stolenTime(run: Run): string {
+  const notes = PLAN.flatMap(({ name }) => run[name].result?.notes ?? []);
+  const percents = notes.flatMap((note) => STOLEN_TIME.exec(note)?.[1] ?? []).map(Number);
+  if (percents.length === 0) return "";
+  return `During ${percents.length} of the results, the virtual machine's host took up to ${Math.max(...percents)} % of the
+    CPU time, so timings are rough.`;
 }
 
 /** Names the processor only if it is another one. */

@@ -30,9 +30,9 @@ export const GOAL_PLAN = [
   {
     name: "backend",
     command: "backend --large 10000",
-    small: "--records 100 --large 500",
+    small: "--records 100 --large 500 --runs 1",
     needs: ["couchdb"],
-    minutesMax: 8,
+    minutesMax: 20,
   },
   { name: "start", command: "start --rounds 3", small: "--rounds 1", minutesMax: 3 },
   { name: "spaces", command: "spaces --seconds 4", small: "--spaces 8 --seconds 0.3", minutesMax: 4 },
@@ -122,3 +122,10 @@ export const PLAN = [
 ] as const satisfies readonly Measurement[];
 
 export type ResultName = (typeof PLAN)[number]["name"];
+
+/** By the commit of a published run: which of its results were repeated, and which fixes came after it. */
+export const REMARKS: Readonly<Record<string, string>> = {
+  ec70f955133b: `Two results were repeated, because their first run did not finish: [devices](#devices-and-lists), and
+    [traffic](#traffic-on-a-metered-line), which counts bytes and then shared the machine with other work. The release has one
+    later fix, for a bulk write that removes a record from each of thousands of selections.`,
+};

@@ -152,8 +152,9 @@ export const SECTIONS: readonly Section[] = [
       Erlang's busy waiting turned off. The large table has ${backend.option("large")} records, which Yarrow imports from a
       CSV file while a user types in another document.
 
-      Each server starts cold, so Yarrow's first row includes compiling its code. Memory is the peak resident size, to
-      which child processes add theirs without mapped files.`,
+      Each server starts cold, so Yarrow's first row includes compiling its code. Yarrow must restart to add an index, and the
+      cost of a restart without one is subtracted. Memory is the peak resident size, to which child processes add theirs
+      without mapped files. ${backend.result?.options["runs"] ? `Each figure is the median of ${backend.option("runs")} runs.` : ""}`,
   },
   {
     name: "find",

@@ -4,9 +4,10 @@ import type { Progress } from "../../output/progress.ts";
 import { hasCouchDb } from "../records/couchdb.ts";
 import { RECORD_BYTES, batchesOf, makePumps } from "../records/dataset.ts";
 import type { Pump } from "../records/dataset.ts";
+import { RUNS_TABLE, runLabel } from "../../output/results.ts";
 import type { Check, Result } from "../../output/results.ts";
 import { makeScratch } from "../../scratch.ts";
-import { quantile } from "../../measuring/statistics.ts";
+import { median, quantile } from "../../measuring/statistics.ts";
 import { formatCell } from "../../output/table.ts";
 import { startCouchDb } from "./couchdb.ts";
 import { importWhileTyping } from "./import.ts";
@@ -20,6 +21,8 @@ export interface BackendOptions {
   readonly records: number;
   /** The number of records for the import and the second search. */
   readonly large: number;
+  /** The servers take turns this often, and each figure is the median. */
+  readonly runs: number;
   readonly progress: Progress;
 }
 
@@ -29,6 +32,12 @@ interface Figures {
   readonly ms: Readonly<Record<(typeof WORK)[number]["key"], number>>;
   readonly plainMB: number;
   readonly indexedMB: number;
+}
+
+interface Run {
+  readonly own: Figures;
+  readonly other: Figures | undefined;
+  readonly imported: Imported;
 }
 
 /** Each goal is a ratio to CouchDB's processor time. */
@@ -50,19 +59,22 @@ const QUERIES_MAX = 2_000;
 
 export async function runBackend(options: BackendOptions): Promise<Result> {
   const { records, large } = options;
-  let imported!: Imported;
-  const own = await measure(options, startYarrow, async (server, pumps) => {
-    imported = await importWhileTyping(server, `${server.data}.csv`, pumps);
-  });
-  const other = hasCouchDb() ? await measure(options, startCouchDb, createInBulk) : undefined;
+  const runs: Run[] = [];
+  while (runs.length < options.runs) runs.push(await runOnce(options));
+  const own = medianFigures(runs.map((run) => run.own));
+  const other = hasCouchDb() ? medianFigures(runs.map((run) => run.other!)) : undefined;
+  const ofImport = (figure: (imported: Imported) => number): number => median(runs.map((run) => figure(run.imported)));
   const work = WORK.map(({ key, title, goal }) => {
     return [title, own.ms[key], other?.ms[key], other && own.ms[key] / other.ms[key], goal] as const;
   });
+  const workOfRuns = WORK.flatMap(({ key, title }) =>
+    runs.map((run, at) => [runLabel(title, at), run.own.ms[key], run.other?.ms[key]]),
+  );
   const memory = [
     ["without an index", own.plainMB, other?.plainMB, GOALS.plainMB],
     ["with an index", own.indexedMB, other?.indexedMB, GOALS.indexedMB],
   ] as const;
-  const keystrokeMs = quantile(imported.delaysMs, 0.99);
+  const keystrokeMs = ofImport(({ delaysMs }) => quantile(delaysMs, 0.99));
   return {
     workload: "backend",
     summary: `${records} records of ${RECORD_BYTES} bytes over ${CONNECTIONS} connections, and a large table of ${large}`,
@@ -70,6 +82,7 @@ export async function runBackend(options: BackendOptions): Promise<Result> {
     options: {
       records,
       large,
+      runs: runs.length,
       recordBytes: RECORD_BYTES,
       connections: CONNECTIONS,
       batch: BATCH,
@@ -82,19 +95,40 @@ export async function runBackend(options: BackendOptions): Promise<Result> {
         title: "Import",
         head: ["figure", "value"],
         rows: [
-          ["duration, s", imported.seconds],
-          ["keystroke, median ms", quantile(imported.delaysMs, 0.5)],
+          ["duration, s", ofImport(({ seconds }) => seconds)],
+          ["keystroke, median ms", ofImport(({ delaysMs }) => quantile(delaysMs, 0.5))],
           ["keystroke, 99th percentile ms", keystrokeMs],
-          ["peak memory of the command, MB", imported.commandMB],
-          ["peak memory of the peer, MB", imported.peerMB],
+          ["peak memory of the command, MB", ofImport(({ commandMB }) => commandMB)],
+          ["peak memory of the peer, MB", ofImport(({ peerMB }) => peerMB)],
         ],
       },
+      { title: RUNS_TABLE, head: ["work", "Yarrow", "CouchDB"], rows: workOfRuns },
     ],
     checks: [
       ...work.flatMap(([title, , , ratio, goal]) => (other ? [atMost(title, ratio!, goal, "times CouchDB")] : [])),
       ...memory.map(([server, found, , goal]) => atMost(`memory ${server}`, found, goal, "MB")),
       atMost("keystrokes during the import, 99th percentile", keystrokeMs, GOALS.keystrokeMs, "ms"),
     ],
+  };
+}
+
+async function runOnce(options: BackendOptions): Promise<Run> {
+  let imported!: Imported;
+  const own = await measure(options, startYarrow, async (server, pumps) => {
+    imported = await importWhileTyping(server, `${server.data}.csv`, pumps);
+  });
+  const other = hasCouchDb() ? await measure(options, startCouchDb, createInBulk) : undefined;
+  return { own, other, imported };
+}
+
+function medianFigures(runs: readonly Figures[]): Figures {
+  const middle = (figure: (run: Figures) => number): number => median(runs.map(figure));
+  const ms = WORK.map(({ key }) => [key, middle((run) => run.ms[key])]);
+  return {
+    name: runs[0]!.name,
+    ms: Object.fromEntries(ms) as Figures["ms"],
+    plainMB: middle((run) => run.plainMB),
+    indexedMB: middle((run) => run.indexedMB),
   };
 }
 

@@ -49,7 +49,7 @@ export function costColumn(node: number, day: keyof typeof DAYS, unit: "ms" | "k
   return `Node.js ${node}, ${DAYS[day]}, ${unit}`;
 }
 
-export function heapColumn(node: number, owner: "peer" | "device"): string {
+function heapColumn(node: number, owner: "peer" | "device"): string {
   return `Node.js ${node}, ${owner}`;
 }
 
