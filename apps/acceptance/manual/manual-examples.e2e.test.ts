@@ -2,7 +2,7 @@
 import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, expect, test } from "vitest";
 import { examplesOfManual, findExamples, typeCheckExamples } from "./examples.ts";
@@ -11,11 +11,13 @@ const root = join(import.meta.dirname, "../../..");
 const scratch = mkdtempSync(join(tmpdir(), "yarrow-examples-"));
 afterAll(() => rmSync(scratch, { recursive: true }));
 
-// Node and the compiler look for a package in every folder above a file, so the examples find those of both projects.
-symlinkSync(join(root, "apps/examples/notes/node_modules"), join(scratch, "node_modules"));
-const folder = join(scratch, "core");
-mkdirSync(folder);
-symlinkSync(join(root, "packages/core/node_modules"), join(folder, "node_modules"));
+// Node and the compiler look for a package in every folder above a file, so the examples find those of all three projects.
+let folder = scratch;
+for (const project of ["apps/acceptance", "apps/examples/notes", "packages/core"]) {
+  folder = join(folder, basename(project));
+  mkdirSync(folder);
+  symlinkSync(join(root, project, "node_modules"), join(folder, "node_modules"));
+}
 
 const typeCheck = (examples, strict = false) => typeCheckExamples(folder, examples, strict);
 

@@ -11,6 +11,8 @@ import { blocks, complaintsOf, read, soon } from "./walkthrough.ts";
 
 /** It has React, Tiptap and esbuild. */
 const NOTES = join(import.meta.dirname, "../../examples/notes/");
+/** It has React Flow. */
+const OWN_LIBRARIES = join(import.meta.dirname, "../node_modules");
 
 let browser;
 beforeAll(async () => void (browser = await launchBrowser()));
@@ -34,10 +36,13 @@ async function startSite(code, element) {
     stdin: { contents, resolveDir: NOTES, loader: "tsx" },
     conditions: ["yarrow-src"],
     jsx: "automatic",
+    nodePaths: [OWN_LIBRARIES],
     bundle: true,
     write: false,
+    outdir: "unused",
   });
-  const html = '<!doctype html><body style="margin: 0"><main></main><script src="/page.js"></script>';
+  const style = `<style>body { margin: 0 } ${outputFiles[1]?.text ?? ""}</style>`;
+  const html = `<!doctype html><meta charset="utf-8">${style}<main></main><script src="/page.js"></script>`;
   const origin = await serve({ "/": html, "/page.js": outputFiles[0].text });
   const open = async (name) => {
     const user = await visit(browser, `${origin}/#${name}`);
@@ -61,39 +66,89 @@ test("[WEB202] the guide's editor shows the other user's name, cursor and text",
   expect(await complaintsOf(ann)).toEqual([]);
 });
 
-test("[WEB201] in the guide's graph, dragging one of 1,000 nodes renders one node for each user", async () => {
-  const counting = example("Board").replace(/function Node\(.*\{/, "$& (window.rendered ??= new Set()).add(shared);");
+/** Two users with the guide's board, whose nodes count their renders. The first two nodes are in the top left corner. */
+async function startBoard(nodeCount) {
+  const counting = `
+    import { Handle } from "@xyflow/react";
+    window.rendered = [];
+    function Counted({ id, data }) {
+      useEffect(() => void window.rendered.push(id));
+      return <>{data.label}<Handle type="target" position="top" /><Handle type="source" position="bottom" /></>;
+    }
+    const nodeTypes = { default: Counted };
+    ${example("Board").replace("<ReactFlow\n", "<ReactFlow nodeTypes={nodeTypes}\n")}`;
   const { peer, open } = await startSite(counting, '<Board name="board" />');
   const { doc } = await peer.open("board");
+  const nodes = doc.getMap("nodes");
   doc.transact(() => {
-    for (let at = 0; at < 1000; at++) {
-      const position = { x: 10 + 20 * (at % 40), y: 10 + 20 * Math.floor(at / 40) };
-      doc.getMap("nodes").set(`n${at}`, new Y.Map([["position", position]]));
+    for (let at = 0; at < nodeCount; at++) {
+      const position = { x: 300 + 200 * (at % 2), y: at < 2 ? 50 : 700 + 25 * at };
+      nodes.set(`n${at}`, new Y.Map(Object.entries({ id: `n${at}`, position, data: { label: `Node ${at}` } })));
     }
   });
   const users = [await open("ann"), await open("ben")];
-  const [ann, ben] = users.map(({ page }) => page);
-  for (const page of [ann, ben]) {
-    await soon(() => page.locator("circle").count()).toBe(1000);
-    await page.evaluate("rendered.clear()");
-  }
+  for (const { page } of users) await soon(() => page.locator(".react-flow__node:visible").count()).toBe(nodeCount);
+  return { nodes, users, ann: users[0].page, ben: users[1].page };
+}
 
-  await ann.mouse.move(10, 10);
+const nodeOf = (page, id) => page.locator(`.react-flow__node[data-id="${id}"]`);
+const topOf = async (page, id) => (await nodeOf(page, id).boundingBox()).y;
+
+test("[WEB201] in the guide's graph, dragging one of 1,000 nodes renders one node for each user", async () => {
+  const { nodes, users, ann, ben } = await startBoard(1000);
+  await ann.mouse.move(320, 70);
   await ann.mouse.down();
-  await ann.mouse.move(100, 550, { steps: 10 });
-  await ann.mouse.up();
-  for (const page of [ann, ben]) {
-    await page.waitForSelector('circle[cx="100"][cy="550"]');
-    expect(await page.evaluate("rendered.size")).toBe(1);
+  // The first steps begin the drag, and select the node.
+  await ann.mouse.move(320, 100, { steps: 3 });
+  const start = await topOf(ann, "n0");
+  await soon(() => topOf(ben, "n0")).toBe(start);
+  for (const step of [1, 2, 3]) {
+    for (const page of [ann, ben]) await page.evaluate("rendered.length = 0");
+    await ann.mouse.move(320, 100 + 50 * step);
+    for (const page of [ann, ben]) {
+      await soon(() => topOf(page, "n0")).toBe(start + 50 * step);
+      await soon(() => page.evaluate("rendered")).toEqual(["n0"]);
+    }
   }
-  await ben.waitForSelector('text[x="100"][y="550"]');
-  await ann.mouse.move(900, 550);
-  await soon(() => ben.locator("text").count()).toBe(0);
+  await ann.mouse.up();
+  await soon(() => ben.getByText("↖").boundingBox()).toMatchObject({ x: 320, y: 250 });
+  await ann.mouse.move(320, 650);
+  await soon(() => ben.getByText("↖").count()).toBe(0);
 
-  await ben.mouse.dblclick(300, 550);
-  await ann.waitForSelector('circle[cx="300"][cy="550"]');
-  doc.getMap("nodes").delete("n1");
-  await soon(() => ann.locator("circle").count()).toBe(1000);
+  await ben.getByText("Add").click();
+  await ann.getByText("New").waitFor();
+  nodes.delete("n1");
+  await soon(() => ann.locator(".react-flow__node").count()).toBe(1000);
+  for (const user of users) expect(await complaintsOf(user)).toEqual([]);
+});
+
+test("[WEB201] in the guide's graph, users connect, delete and undo, and keep each other's changes", async () => {
+  const { nodes, users, ann, ben } = await startBoard(2);
+  const edgeCount = (page) => page.locator(".react-flow__edge").count();
+  await nodeOf(ann, "n0").locator(".source").dragTo(nodeOf(ann, "n1").locator(".target"), { steps: 3 });
+  await soon(() => edgeCount(ben)).toBe(1);
+
+  await nodeOf(ben, "n1").click();
+  await ben.keyboard.press("Backspace");
+  await soon(() => nodeOf(ann, "n1").count()).toBe(0);
+  expect(await edgeCount(ann)).toBe(0);
+  await ben.getByText("Undo").click();
+  await soon(() => edgeCount(ann)).toBe(1);
+
+  await ann.mouse.move(320, 70);
+  await ann.mouse.down();
+  await ann.mouse.move(320, 300, { steps: 3 });
+  await ann.mouse.up();
+  await soon(() => topOf(ben, "n0")).toBeGreaterThan(150);
+  nodes.get("n0").set("data", { label: "Renamed" });
+  await ann.locator(".selected", { hasText: "Renamed" }).waitFor();
+  await soon(async () => {
+    // A slow machine can split the drag into several steps of the history.
+    if ((await topOf(ann, "n0")) !== 50) await ann.getByText("Undo").click();
+    return topOf(ben, "n0");
+  }).toBe(50);
+  expect(await nodeOf(ben, "n0").textContent()).toBe("Renamed");
+  expect(await edgeCount(ben)).toBe(1);
   for (const user of users) expect(await complaintsOf(user)).toEqual([]);
 });
 
