@@ -54,7 +54,8 @@ function isDependency() {
 async function installWorkspace() {
   // npm installed only the root package's dependencies here, and pnpm would prompt before removing them.
   await rm(join(root, "node_modules"), { recursive: true, force: true });
-  installOnly(programs);
+  // The README packs a fresh clone, and then runs its examples on the clone's Node.js.
+  installOnly(process.env.npm_lifecycle_event === "prepack" ? [...programs, "scripts/node"] : programs);
 }
 
 function build() {

@@ -24,7 +24,9 @@ const [given, givenClient] = process.argv.filter((arg) => arg.endsWith(".tgz"));
 const windowsNode = process.env["YARROW_TEST_WINDOWS_NODE"];
 const folder = mkdtempSync(join(tmpdir(), "yarrow-package-"));
 try {
-  const sources = { file: given === undefined ? pack(folder) : Promise.resolve(resolve(given)), git: commit(folder) };
+  // Packing changes the manifest for a moment, so it waits for the commit.
+  const git = commit(folder);
+  const sources = { git, file: given === undefined ? git.then(() => pack(folder)) : Promise.resolve(resolve(given)) };
   const installs = INSTALL_METHODS.filter(({ always }) => always || everywhere).map(async (method) => {
     const consumer = join(folder, method.name.replaceAll(/\W+/g, "-"));
     await report(

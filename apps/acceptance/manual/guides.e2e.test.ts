@@ -74,7 +74,7 @@ test("[OPS5] the documented installation steps make the command available", asyn
   ];
   const isIt = '[ "$(command -v yarrow)" = "$PWD/node_modules/.bin/yarrow" ]';
   const whole =
-    page(checkout.join("\n")) + read("install.md").split("\n## ").at(-1) + page(`${isIt}\nyarrow --version`, "0.14.0");
+    page(checkout.join("\n")) + read("install.md").split("\n## ").at(-1) + page(`${isIt}\nyarrow --version`, "0.15.0");
   expect(await followGuide(whole)).toEqual([]);
 });
 

@@ -39,11 +39,21 @@ export async function inspect(tarball: string): Promise<void> {
   );
   if (missing.length > 0) throw new Error(`the tarball is missing ${missing.join(", ")}`);
   if (useless.length > 0) throw new Error(`the tarball contains unnecessary files: ${useless.join(", ")}`);
+  await checkScripts(tarball);
   await checkLinks(tarball, listed);
   await checkBillOfMaterials(
     tarball,
     listed.filter((name) => /\/LICENSES.*\.md$/.test(name)),
   );
+}
+
+/** npm warns about these scripts when it installs a packed file. */
+async function checkScripts(tarball: string): Promise<void> {
+  const { scripts } = JSON.parse(await run(["tar", "xzOf", tarball, "package/package.json"], root)) as {
+    scripts: object;
+  };
+  const warned = ["preinstall", "install", "postinstall", "prepare"].filter((name) => name in scripts);
+  if (warned.length > 0) throw new Error(`the tarball has install scripts: ${warned.join(", ")}`);
 }
 
 /** The house rule checks the manifest's list of files, and this checks what npm has made of it. */
