@@ -1,5 +1,5 @@
 /** Follows docs/guides/tiptap.md in bash and Chromium, with the packed files. Only the ports differ. */
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { launchBrowser } from "@yarrow/browsers/chromium";
@@ -10,13 +10,21 @@ import { blocks, complaintsOf, install, paste, read, soon, startShell, withFreeP
 const [TUTORIAL = "", WALKTHROUGH = ""] = read("docs/guides/tiptap.md").split("\n## The complete application\n");
 const SERVICE_WORKER = blocks(read("docs/guides/offline.md")).find(({ file }) => file === "public/sw.js")!;
 
-test("the tutorial has fewer than 60 lines of code, and installs every package that they import", () => {
-  const code = blocks(TUTORIAL).flatMap(({ file, code }) => (file ? code.trimEnd().split("\n") : []));
-  expect(code.length).toBeLessThan(60);
-  expect(code.filter((line) => line.length > 120)).toEqual([]);
+test("the tutorial has fewer than 60 lines of JavaScript, and installs every package that they import", () => {
+  const lastVersions = new Map(blocks(TUTORIAL).map(({ file, code }) => [file, code.trimEnd().split("\n")]));
+  const code = ["editor.js", "page.js", "server.mjs"].flatMap((file) => lastVersions.get(file)!);
+  // The step for offline editing adds one line.
+  expect(code.length + 1).toBeLessThan(60);
+  const lines = blocks(TUTORIAL).flatMap((block) => block.code.split("\n"));
+  expect(lines.filter((line) => line.length > 120)).toEqual([]);
   const installed = blocks(TUTORIAL)[0]!.code.split(/\s+/);
-  const imported = code.flatMap((line) => /from "(?!node:|@yarrow)(.+)"/.exec(line)?.[1] ?? []);
+  const imported = code.flatMap((line) => /from "(?!node:|@yarrow|\.)(.+)"/.exec(line)?.[1] ?? []);
   expect(installed).toEqual(expect.arrayContaining(imported));
+});
+
+test("the tutorial keeps the anchors of earlier releases", () => {
+  for (const anchor of ["2-start-two-peers", "3-write-the-server", "4-write-the-page", "5-run-it"])
+    expect(TUTORIAL).toContain(`<a id="${anchor}"></a>`);
 });
 
 test("the excerpts in the walkthrough are parts of the application", () => {
@@ -27,34 +35,50 @@ test("the excerpts in the walkthrough are parts of the application", () => {
 
 const status = (user: Visitor) => user.page.locator("#status").textContent();
 
-/** Follows the tutorial until both users have logged in, and returns its remaining commands. */
+/** Follows the first two steps, which end with two windows. `next` follows the text up to its next commands. */
 async function startTutorial() {
-  const page = await withFreePorts(TUTORIAL, ["3000", "4321", "4322"]);
-  const commands = blocks(page).flatMap(({ file, code }) => (file ? [] : code));
-  expect(commands).toHaveLength(6);
-  const [installation = "", startPeers = "", startServer = "", killPeer = "", stopAll = "", startAgain = ""] = commands;
-  const folder = await install(installation);
+  const text = await withFreePorts(TUTORIAL, ["3000", "4321", "4322"]);
+  const [installation, ...remaining] = blocks(text);
+  const [, packages, prepare] = /^(.*?)(export PATH.*)$/s.exec(installation!.code)!;
+  const folder = await install(packages!);
   const shell = startShell(folder);
-  await shell.run(startPeers);
-  for (const { file, code } of [...blocks(page), SERVICE_WORKER]) if (file) writeFileSync(join(folder, file), code);
-  await shell.run(startServer);
-  await soon(shell.output).toContain("Open http");
-  const url = /Open (http\S+)/.exec(shell.output())![1]!;
+  await shell.run(prepare!);
+  const edit = (file: string, change: (old: string) => string) =>
+    writeFileSync(join(folder, file), change(readFileSync(join(folder, file), "utf8")));
+  const next = async () => {
+    const reached = remaining.splice(0, remaining.findIndex(({ language }) => language === "sh") + 1);
+    expect(reached).not.toEqual([]);
+    for (const { file, language, code } of reached) {
+      if (file) writeFileSync(join(folder, file), code);
+      else if (language === "html") edit("public/index.html", (old) => old + code);
+      else if (language === "js") edit("page.js", (old) => old.replace(/^.*connect\(.*\n/m, code));
+      else await shell.run(code);
+    }
+  };
+  await next();
+  const url = /Open <(.+?)>/.exec(text)![1]!;
+  await soon(() => fetch(url).then(({ status }) => status, shell.output)).toBe(200);
 
   const browser = await launchBrowser();
   onTestFinished(() => browser.close());
-  const logIn = async (name: string, password: string) => {
-    const user = await visit(browser, url);
+  const [ann, ben] = [await visit(browser, url), await visit(browser, url)];
+  for (const user of [ann, ben]) {
     onTestFinished(() => user.close());
-    await user.page.getByPlaceholder("Name").fill(name);
-    await user.page.getByPlaceholder("Password").fill(password);
-    await user.page.keyboard.press("Enter");
     await soon(() => status(user)).toBe("Saved (connected)");
-    return user;
-  };
-  const [ann, ben] = await Promise.all([logIn("ann", "apple"), logIn("ben", "banana")]);
-  return { shell, url, ann, ben, killPeer, stopAll, startAgain };
+  }
+  return { folder, shell, url, ann, ben, next, remaining };
 }
+
+async function logIn(user: Visitor, name: string, password: string) {
+  await user.page.reload();
+  await user.page.getByPlaceholder("Name").fill(name);
+  await user.page.getByPlaceholder("Password").fill(password);
+  await user.page.keyboard.press("Enter");
+  await soon(() => status(user)).toBe("Saved (connected)");
+  expect(await user.page.locator("form").isVisible()).toBe(false);
+}
+
+const cachedPage = ({ page }: Visitor) => page.evaluate(async () => (await caches.match("/page.js"))?.text());
 
 /** The editor's HTML, without attributes and other users' cursors. */
 function htmlOf({ editor }: Visitor) {
@@ -92,30 +116,58 @@ test("[API88] in the tutorial's editor, two users type a heading and a list, pas
 });
 
 test("the tutorial's editor has login, cursors, failover and offline editing", async () => {
-  const { shell, url, ann, ben, killPeer, stopAll, startAgain } = await startTutorial();
+  const { folder, shell, url, ann, ben, next, remaining } = await startTutorial();
+  const cursors = () => ben.page.locator(".collaboration-carets__label").allTextContents();
+  await ann.append("one");
+  await soon(ben.text).toBe("one");
+  await soon(cursors).toEqual(["Guest"]);
+
+  await next();
+  await soon(shell.output).toContain(`Open ${url}`);
   expect((await fetch(`${url}/token`)).status).toBe(401);
   for (const body of ["user=ann&password=banana", "user=nobody"])
     expect((await fetch(`${url}/login`, { method: "POST", body: new URLSearchParams(body) })).status).toBe(401);
-
-  await ann.append("one");
-  await soon(ben.text).toBe("one");
-  await soon(() => ben.page.locator(".collaboration-carets__label").allTextContents()).toEqual(["ann"]);
-
-  // A user who still has access must get back in with a new token.
-  await shell.run("yarrow revoke --user ann --data ./a && yarrow revoke --user ann --data ./b\n");
-  await shell.run(killPeer);
+  await Promise.all([logIn(ann, "ann", "apple"), logIn(ben, "ben", "banana")]);
+  await soon(ann.text).toBe("one");
   await ann.append(" two");
   await soon(ben.text).toBe("one two");
+  await soon(cursors).toEqual(["ann"]);
 
-  await ann.page.evaluate(() => navigator.serviceWorker.ready.then(() => undefined));
-  await shell.run(stopAll);
+  writeFileSync(join(folder, SERVICE_WORKER.file!), SERVICE_WORKER.code);
+  await next();
+  for (const user of [ann, ben]) {
+    await user.page.reload();
+    await user.page.evaluate(() => navigator.serviceWorker.ready.then(() => undefined));
+    await soon(user.text).toBe("one two");
+  }
+  await next();
   await ann.append(" three");
   await ann.page.reload();
   await soon(ann.text).toBe("one two three");
   await soon(() => status(ann)).toBe("Not saved yet (offline)");
-
-  await shell.run(startAgain);
+  await next();
   await soon(() => status(ann)).toBe("Saved (connected)");
   await soon(ben.text).toBe("one two three");
+
+  await next();
+  const built = readFileSync(join(folder, "public/page.js"), "utf8");
+  for (const user of [ann, ben]) {
+    await user.page.reload();
+    await soon(async () => (await cachedPage(user)) === built).toBe(true);
+    await user.page.reload();
+    await soon(() => status(user)).toBe("Saved (connected)");
+  }
+  // A user who still has access must get back in with a new token.
+  await shell.run("until yarrow show notes/first --data ./b | grep -q three; do sleep 0.2; done\n");
+  await shell.run("yarrow revoke --user ann --data ./a && yarrow revoke --user ann --data ./b\n");
+  await next();
+  await ann.append(" four");
+  await soon(ben.text).toBe("one two three four");
+  await soon(() => status(ann)).toBe("Saved (connected)");
+  expect(remaining).toEqual([]);
   for (const user of [ann, ben]) expect(await complaintsOf(user)).toEqual([]);
+
+  await ann.page.context().clearCookies({ name: "session" });
+  await ann.page.reload();
+  await ann.page.getByPlaceholder("Password").waitFor();
 });

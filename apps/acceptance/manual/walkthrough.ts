@@ -13,7 +13,8 @@ export const read = (path: string) => readFileSync(join(import.meta.dirname, "..
 export const soon = <T>(look: () => T) => expect.poll(look, { interval: 100 });
 
 export function blocks(page: string) {
-  return [...page.matchAll(/^```\w+(?: (\S+))?\n(.*?)^```$/gms)].map(([, file, code = ""]) => ({ file, code }));
+  const found = [...page.matchAll(/^```(\w+)(?: (\S+))?\n(.*?)^```$/gms)];
+  return found.map(([, language, file, code = ""]) => ({ language, file, code }));
 }
 
 export async function withFreePorts(page: string, ports: readonly string[]) {
