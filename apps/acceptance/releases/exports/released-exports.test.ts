@@ -1,4 +1,4 @@
-/** `exports.json` lists what releases ba84cbd to 0.13.0 exported. Add to it at each release; never remove a name. */
+/** `exports.json` lists what releases ba84cbd to 0.14.0 exported. Add to it at each release; never remove a name. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 

@@ -6,8 +6,10 @@ import { isSince, releasesWith, unpackStored } from "./stored.ts";
 import { PREVIOUS } from "../compare/corrections.ts";
 import { sweep } from "@yarrow/testing/rounds";
 import { restoreBackup } from "@yarrow/core";
-import { startPeer, temporaryFolder } from "@yarrow/core/test/peers.ts";
+import { settle, startPeer, temporaryFolder } from "@yarrow/core/test/peers.ts";
 
+/** The stored updates must stay within the history window, or there would be nothing to search. */
+const CENTURY_MS = 100 * 365 * 86_400_000;
 const SOURCES = {
   "office.db": (release, data) => unpackStored(release, "office.db", join(data, "yarrow.db")),
   "office.backup": (release, data) =>
@@ -43,3 +45,16 @@ test.for(sweep(CASES))("[STO38] %s of %s opens with all that belongs to its docu
   expect((await peer.record("ended")).value).toEqual({ note: "late" });
   expect((await peer.record("price")).value).toEqual({ cents: 3, box: { size: 1 } });
 });
+
+test.for(releasesWith("standby.db"))(
+  "[STO38] a standby of %s is promoted without listing old races",
+  async (release) => {
+    const data = temporaryFolder();
+    unpackStored(release, "standby.db", join(data, "yarrow.db"));
+    const peer = await startPeer({ data, cluster: "corpus", role: "follower", historyMs: CENTURY_MS });
+    await peer.setRole("writer");
+    await settle(peer);
+    expect((await peer.record("board")).value).toEqual({ owner: expect.stringContaining("editor") });
+    expect(await peer.conflicts()).toEqual([]);
+  },
+);

@@ -16,6 +16,7 @@ import { until } from "../compare/corpus/observe.mjs";
 import { authorize, editAs, lineTo, settle, site, sitesWithConflicts } from "../compare/corpus/sites.mjs";
 import { writeArchive } from "./archive.mjs";
 import { saveIndexedDb } from "./indexed-db.mjs";
+import { writeStandby } from "./standby.mjs";
 import { writeDeletions, writeWiki } from "./wiki.mjs";
 
 const ORDERS = ["deleted", "ended", "patched", "recreated", "refused", "renamed", "untouched"];
@@ -31,6 +32,8 @@ const IS_SINCE_0_11 = manifest.version.localeCompare("0.11.0", "en", { numeric: 
 const IS_SINCE_0_12 = manifest.version.localeCompare("0.12.0", "en", { numeric: true }) >= 0;
 /** Snapshots of the archive drop deleted content since 0.13.0. */
 const IS_SINCE_0_13 = manifest.version.localeCompare("0.13.0", "en", { numeric: true }) >= 0;
+/** Followers keep search marks since 0.14.0. */
+const IS_SINCE_0_14 = manifest.version.localeCompare("0.14.0", "en", { numeric: true }) >= 0;
 /** It wins against every device. */
 const HIGHEST_CLIENT = 2 ** 32 - 1;
 const refuseNegative = ({ after }) => (after?.data?.count < 0 ? "negative" : undefined);
@@ -76,6 +79,7 @@ copyFileSync("office/yarrow.db", "out/office.db");
 if (IS_SINCE_0_11) await writeWiki();
 if (IS_SINCE_0_12) await writeDeletions();
 if (IS_SINCE_0_13) await writeArchive();
+if (IS_SINCE_0_14) await writeStandby();
 process.exit(0);
 
 async function fillOffice() {
