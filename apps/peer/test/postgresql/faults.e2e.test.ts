@@ -31,6 +31,12 @@ const deletesRows = (seed) => seed % 2 === 0;
 const wordsIn = (text) => text.match(/w\d+z/g) ?? [];
 const bodyOf = (doc) => doc.getXmlFragment("default");
 const wordsOfUpdate = (update) => wordsIn(bodyOf(docOf(update)).toJSON());
+/** Whatever stands between spaces and tags, whether or not it is a word. */
+const tokensOf = (update) =>
+  bodyOf(docOf(update))
+    .toJSON()
+    .split(/<[^>]*>|\s/)
+    .filter(Boolean);
 const jsonOf = (words) => ({
   type: "doc",
   content: words.map((text) => ({ type: "paragraph", content: [{ type: "text", text }] })),
@@ -60,6 +66,8 @@ class Page {
   /** Words that the old server has stored. The backend may replace the row before a peer has read them. */
   oldWords = [];
   all = [];
+  /** The words that a rewrite has removed from the row. */
+  dropped = [];
   /** The incarnation of its latest erasure. */
   erasure = 0;
 
@@ -118,7 +126,9 @@ class Run {
 
   /** It keeps some of the row's words, as an import of an edited export does. */
   async rewrite(page) {
-    const kept = wordsIn(JSON.stringify((await rowOf(page.name)).content)).filter(() => this.random.chance(0.5));
+    const seen = wordsIn(JSON.stringify((await rowOf(page.name)).content));
+    const kept = seen.filter(() => this.random.chance(0.5));
+    page.dropped = [...page.dropped, ...seen].filter((word) => !kept.includes(word));
     const { content, ydoc } = this.#newRow(page, kept);
     await db.query("UPDATE pages SET content = $2, ydoc = $3 WHERE name = $1", [page.name, content, ydoc]);
   }
@@ -252,10 +262,12 @@ class Run {
     const kept = [...inRow, ...wordsIn(JSON.stringify(await instance.call("conflicts", { name })))];
     for (const { id } of await instance.call("versions", name))
       kept.push(...wordsOfUpdate(await instance.call("openVersion", name, id)));
+    const isInRow = (word) => inRow.includes(word);
     return {
       isStored: await this.#isStored(name),
       lost: [...page.saved, ...page.rewritten, ...page.oldWords].filter((word) => !kept.includes(word)),
-      returned: page.erased.filter((word) => kept.includes(word)),
+      returned: [...page.erased.filter((word) => kept.includes(word)), ...page.dropped.filter(isInRow)],
+      invented: tokensOf((await rowOf(name)).ydoc).filter((token) => !page.all.includes(token)),
       twice: this.hasPartitions ? [] : inRow.filter((word, index) => inRow.indexOf(word) !== index),
     };
   }
@@ -305,6 +317,12 @@ test.each(SEEDS)(
     for (let step = 0; step < STEPS; step++) await run.step();
     await run.heal();
     for (const page of run.pages)
-      expect(await run.check(page), page.name).toEqual({ isStored: true, lost: [], returned: [], twice: [] });
+      expect(await run.check(page), page.name).toEqual({
+        isStored: true,
+        lost: [],
+        returned: [],
+        invented: [],
+        twice: [],
+      });
   },
 );

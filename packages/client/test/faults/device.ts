@@ -12,6 +12,7 @@ import { authorize } from "../collection/collections.ts";
 import { Ledger, copiesAt } from "./ledger.ts";
 import { Page } from "./page.ts";
 import { Runtime } from "./runtime.ts";
+import { findStrays, noteErasure } from "./strays.ts";
 
 export const USERS = ["ann", "ben"];
 export const SHELVES = [1, 2];
@@ -116,6 +117,7 @@ export class Device {
   async erase(name): Promise<void> {
     const [peer] = this.peers;
     if (incarnationAt(peer, name) === 0) return;
+    await noteErasure(peer, this.ledger, name);
     this.log(`${name} is erased`);
     for (const change of this.ledger.changes) if (change.name === name) this.ledger.erase(change);
     await peer.erase(name);
@@ -219,6 +221,7 @@ export class Device {
       const copies = await copiesAt(this.peers[0], change);
       if (copies > 1 || (copies === 0 && !isListed(change))) this.#report(copies ? "repeated" : "lost", change);
     }
+    this.violations.push(...(await findStrays(this.peers[0], this.ledger)));
     for (const page of pages) await this.#checkSelection(page);
     return this.violations;
   }

@@ -44,6 +44,11 @@ async function expectEverythingOnce({ peer, wire, file, reports }) {
     const sha256 = createHash("sha256").update(mark.repeat(10_000)).digest("hex");
     expect(await peer.files(`scans/${mark}`)).toMatchObject([{ id, sha256 }]);
   }
+  // A killed process may have stored more than it has reported, but only whole marks, each once.
+  const marks = text.match(/<\d+-\d+>/g) ?? [];
+  expect([...new Set(marks)].join("")).toBe(text);
+  for await (const { name, value } of peer.records({ prefix: "scans/" }))
+    if (name !== "scans/all") expect(value).toEqual({ mark: name.slice("scans/".length) });
   expect(await peer.keptEdits()).toEqual([]);
 }
 

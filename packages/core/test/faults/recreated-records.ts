@@ -4,6 +4,7 @@
  * 1. A restore changes exactly what its conflict has listed as `changes`.
  * 2. An array has a value that one user wrote, unless it is listed as a conflict.
  * 3. Every value is in a record or in a conflict, unless a user who saw it has replaced or deleted it.
+ * 4. A field has only a value that was written to it. One that a site has replaced or deleted returns only by a restore.
  */
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
@@ -18,6 +19,9 @@ export class RecreatedRecords {
   readonly #note;
   readonly #tablets;
   readonly #values = new Set<string>();
+  /** Every value with its record and field, and those that a site has replaced or deleted since their last restore. */
+  readonly #places = new Map<string, string>();
+  readonly #removed = new Set<string>();
   #count = 0;
 
   constructor(run) {
@@ -79,7 +83,15 @@ export class RecreatedRecords {
       [],
       "lost: values are in no record and in no conflict",
     );
-    for (const [name, { position }] of records) {
+    for (const [name, record] of records) {
+      const { status, position, address, ...others } = record;
+      const { town, street, ...otherParts } = address ?? {};
+      assert.deepEqual({ ...others, ...otherParts }, {}, `invented: ${name} has fields that nobody wrote`);
+      for (const [field, value] of Object.entries({ status, position: position?.[0], town, street })) {
+        if (value === undefined) continue;
+        assert.equal(this.#places.get(value), `${name} ${field}`, `invented: nobody wrote ${value} there`);
+        assert.ok(!this.#removed.has(value), `returned: ${name} has the removed ${value}`);
+      }
       const isListed = conflicts.some((one) => one.name === name && one.path?.[0] === "position");
       const isWritten = position === undefined || isDeepStrictEqual(position, positionOf(position[0]));
       assert.ok(isWritten || isListed, `joined: ${name} has the position ${JSON.stringify(position)}`);
@@ -98,7 +110,9 @@ export class RecreatedRecords {
     ]);
     this.#note(`${who}: patch ${name} with ${JSON.stringify(patch)}`);
     this.#forget(replaced);
+    this.#places.set(value, `${name} ${Object.keys(patch.address ?? patch).at(-1)}`);
     await write(patch);
+    this.#remove(who, replaced);
     this.#values.add(value);
   }
 
@@ -107,6 +121,12 @@ export class RecreatedRecords {
     this.#note(`${who}: delete ${name}`);
     this.#forget(seen);
     await call();
+    this.#remove(who, seen);
+  }
+
+  /** A tablet's change can become a conflict instead, and then removes nothing. */
+  #remove(who, removed) {
+    if (!who.startsWith("tablet")) for (const value of valuesIn(removed)) this.#removed.add(value);
   }
 
   async #visit(who, tablet, site) {
@@ -122,11 +142,15 @@ export class RecreatedRecords {
   async #restore({ peer, label }, conflict) {
     if (conflict === undefined) return;
     this.#note(`${label}: restore ${JSON.stringify(conflict)}`);
+    const wasDeleted = (await recordAt(peer, conflict.name)) === undefined;
     if (await restoreAsListed(peer, conflict))
       this.#forget(
         conflict.changes?.map(({ current }) => current),
         conflict.value,
       );
+    // A deleted record comes back whole.
+    const restored = wasDeleted ? await recordAt(peer, conflict.name) : conflict.value;
+    for (const value of valuesIn(restored)) this.#removed.delete(value);
   }
 
   #forget(replaced, except?) {

@@ -1,7 +1,8 @@
 /**
  * One writer with two followers. Offline tablets clash with the office, while the writer is demoted, stopped or lost after
  * any commit. Followers stop too, even during their promotion. Each value that the new writer had stored at its promotion
- * must be visible, seen by a user, or a conflict. A confirmed switchover must add no conflict.
+ * must be visible, seen by a user, or a conflict. A field has only a value that was written to it and not replaced. A
+ * confirmed switchover must add no conflict.
  *
  * In some rounds the followers form a chain, one site runs an earlier release, or a second writer works beside the first.
  */
@@ -32,6 +33,10 @@ export class StandbyRun {
   readonly #names = [];
   /** The acknowledged values that no user has removed. Each has a Yjs client of its own. */
   #values: { name: string; value: string; client: number }[] = [];
+  /** Every value that was sent, acknowledged or not, with its record and field. */
+  readonly #places = new Map<string, string>();
+  /** By value, the edits of the users who saw and replaced it. */
+  readonly #replacements = new Map<string, { name: string; client: number }[]>();
   /** The values whose conflicts all sites know to be closed. */
   readonly #closed = new Set<string>();
   #writer;
@@ -230,6 +235,8 @@ export class StandbyRun {
     const value = `value ${this.#written++}`;
     const { update, client, replaced } = setField(state, field, value);
     this.#forget(replaced);
+    this.#places.set(value, `${name} ${field}`);
+    this.#replacements.set(replaced, [...(this.#replacements.get(replaced) ?? []), { name, client }]);
     this.#steps.push(`${site.label}: ${name} ${field} = ${value}`);
     await site.peer.importUpdate(name, update, { principal: "ann" });
     this.#values.push({ name, value, client });
@@ -306,6 +313,19 @@ export class StandbyRun {
       assert(isVisible || hidden.includes(value), `${value} of ${name} is neither visible nor a conflict`);
       if (!isVisible) this.listed.add(value);
     }
+    await this.#checkNothingElse(peer);
+  }
+
+  async #checkNothingElse(peer) {
+    for (const { name, path, value } of await peer.conflicts({ prefix: "pumps/" }))
+      assert.equal(this.#places.get(value), `${name} ${path}`, `nobody wrote the conflict ${value} there`);
+    for await (const { name, value: fields } of peer.records({ prefix: "pumps/" })) {
+      for (const [field, value] of Object.entries(fields)) {
+        assert.equal(this.#places.get(value), `${name} ${field}`, `nobody wrote ${value} there`);
+        for (const edit of this.#replacements.get(value) ?? [])
+          assert(!(await isStored(peer, edit)), `${value} of ${name} is back, although a user has replaced it`);
+      }
+    }
   }
 
   /** As an operator does after a failover, this recovers what only a follower has. The restart ends a hold. */
@@ -335,6 +355,7 @@ export class StandbyRun {
     await (restores ? peer.restoreConflict(name, id) : peer.dismissConflict(name, id));
     this.#forget(value);
     if (restores) this.#forget(current);
+    if (restores) this.#replacements.delete(value);
     this.#closed.add(value);
     await this.#settle();
   }

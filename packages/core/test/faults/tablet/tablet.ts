@@ -107,7 +107,7 @@ export class Tablet {
     await this.peers[1].pauseLinks(false);
   }
 
-  /** Every outbox must empty by itself. Both peers must then have all work exactly once, and no conflict. */
+  /** Every outbox must empty by itself. Both peers must then have all work exactly once, nothing else, and no conflict. */
   async verify() {
     for (const [index, { release }] of this.tabs.entries()) {
       if (release !== "current") continue;
@@ -123,8 +123,25 @@ export class Tablet {
       const count = await countAt(this.peers[0], work);
       if (count !== 1) this.violations.add(`${count === 0 ? "lost" : "doubled"}: ${work.word}`);
     }
+    for (const { name } of this.peers[0].documents()) {
+      for (const stray of await this.#straysIn(name)) this.violations.add(`invented: ${stray} in ${name}`);
+    }
     for (const { name, text } of await this.peers[0].conflicts()) this.violations.add(`conflict: ${text} in ${name}`);
     return [...this.violations];
+  }
+
+  /** The text, fields and files of a document that nobody gave it. */
+  async #straysIn(name) {
+    const [peer] = this.peers;
+    const { body, data } = (await peer.show(name)).roots;
+    const { title = name, checks = {}, ...others } = data?.value ?? {};
+    const parts = [
+      ...(body?.value.replace("Notes", "").match(/\([^()]*\)|./gs) ?? []),
+      ...Object.keys({ ...checks, ...others }),
+      ...(title === name ? [] : [title]),
+      ...(await peer.files(name)).map(({ filename }) => filename),
+    ];
+    return parts.filter((part) => this.#ledger.get(part)?.name !== name);
   }
 
   #storedWords() {
