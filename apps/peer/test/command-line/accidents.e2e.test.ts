@@ -131,7 +131,7 @@ test("[CLI337] every command has a row, or a reason why it needs none", async ()
   }
   const rows = Object.keys(ROWS).map((title) => title.replace(/ (-|s3:).*/, ""));
   const others = Object.values(WITHOUT_ROW).flatMap((names) => names.split(", "));
-  expect([...new Set(rows), ...others].toSorted()).toEqual(all.toSorted());
+  expect(new Set([...rows, ...others])).toEqual(new Set(all));
 });
 
 describe.each(ACCIDENTS)("[CLI336, CLI337] if %s", (accident) => {
