@@ -120,7 +120,7 @@ export class Attempt {
       else this.#timer = setTimeout(this.#giveUp, LINK_SETUP_MS_MAX - answerMs);
     }, answerMs);
     if (proxy?.hasTls) await this.#startWebTls(proxy.address.host);
-    await proxy?.tunnel(this.#socket!, target, this.#ended.signal);
+    await proxy?.tunnel(this.#socket, target, this.#ended.signal);
     this.#awaitedProxy = undefined;
   }
 

@@ -96,7 +96,7 @@ it.each(["new changes", "a first copy"])(
     const peer = await startPeer({ data: folder, cluster: "test" });
     const open = () => Archiver.open({ folder, storage, keepMs: undefined, report() {}, delays: { ownMs: 0 } });
     let archiver = what === "new changes" ? open() : undefined;
-    while (archiver && (await turn(archiver, signal)));
+    if (archiver !== undefined) while (await turn(archiver, signal));
     for (const name of NAMES) await write(peer, name, noise(100_000));
     archiver ??= open();
     onTestFinished(() => archiver.close());

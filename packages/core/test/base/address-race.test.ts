@@ -93,7 +93,7 @@ describe("requests and dials", () => {
   async function serve(host) {
     const server = http.createServer((request, response) => response.end(`${request.headers.host} ${request.url}`));
     await once(server.listen(0, host), "listening");
-    onTestFinished(() => void server.close().closeAllConnections());
+    onTestFinished(() => server.close().closeAllConnections());
     return server;
   }
 
@@ -101,7 +101,7 @@ describe("requests and dials", () => {
     resolveTo(TWO);
     const server = await serve(TWO[1]);
     const host = `app.test:${server.address().port}`;
-    const [onAccepted, onConnected] = [vi.fn(), vi.fn()];
+    const [onAccepted, onConnected] = [vi.fn<() => void>(), vi.fn<() => void>()];
     server.on("connection", onAccepted);
     for (const path of ["/a", "/b"])
       expect(await (await new Authorities().fetch(`http://${host}${path}`, { onConnected })).text()).toBe(
