@@ -45,7 +45,7 @@ export function recognize(
   );
   const found = known[index];
   if (found === undefined) {
-    const earlier = known.with(-1, { ...last, position });
+    const earlier = [...known.slice(0, -1), { ...last, position }];
     return { kind: "replaced", known: [...earlier, { id, foundIn: epoch }].slice(-KNOWN_MAX) };
   }
   if (found === last && last.id !== undefined) return { kind: "same", known };

@@ -116,7 +116,10 @@ it("[ARC320] a listing is whole at whichever request its folder is unmounted", a
 it("[ARC320] a restore fails if the archive does not return, and a read of one document does not wait", async () => {
   const real = await archiveOf(NAMES, "one");
   let isGone = false;
-  const url = await redirect("folder", (key) => ((isGone ||= /^log\/./.test(key)) ? new MemoryStore() : real));
+  const url = await redirect("folder", (key) => {
+    isGone ||= /^log\/./.test(key);
+    return isGone ? new MemoryStore() : real;
+  });
   await expect(showArchived(url, "a")).rejects.toMatchObject(GONE);
   isGone = false;
   let nowMs = performance.now();
