@@ -219,11 +219,11 @@ export class Connection {
       const [code, reason] = JSON.parse(new TextDecoder().decode(payload)) as [number, string];
       channel.close();
       channel.onclose?.({ code, reason });
-    } else if (kind === AHEAD) {
-      channel.onmessage?.({ data: concat([payload]).buffer });
-    } else {
+    } else if (kind === PART) {
       entry.push(payload);
-      if (kind === MESSAGE) channel.onmessage?.({ data: concat(entry.splice(2) as Uint8Array[]).buffer });
+    } else {
+      const parts = kind === AHEAD ? [] : (entry.splice(2) as Uint8Array[]);
+      channel.onmessage?.({ data: concat([...parts, payload]).buffer });
     }
   }
 

@@ -40,6 +40,8 @@ export const KIND_AT = 4;
 export const FRAGMENT_BYTES = 32_768;
 /** Unacknowledged bytes at which a sender waits. Higher: more throughput on a long path, and longer delays on a slow one. */
 export const WINDOW_BYTES = 262_144;
+/** The same for `AHEAD`. A peer accepts two windows in one HTTP request. */
+const AHEAD_WINDOW_BYTES = 1.75 * WINDOW_BYTES;
 /** The paced window is what the line carries in this time. It starts at the minimum, as that of TCP does. */
 const PACED_MS = 2_000;
 const PACED_BYTES_MIN = 16_384;
@@ -61,7 +63,6 @@ export class Multiplexer {
   readonly #isPeer: boolean | undefined;
   /** The waiting messages of each channel. The first channel has the next turn. */
   readonly #queues = new Map<number, Frame[]>();
-  readonly #ahead: Frame[] = [];
   #bytesInTransit = 0;
   #bytesToAcknowledge = 0;
   #pacedWindow = PACED_BYTES_MIN;
@@ -95,10 +96,9 @@ export class Multiplexer {
 
   /** Sends a message as `AHEAD`. Returns false instead if it may not overtake, or a client would not have to wait. */
   overtake(channel: number, payload: Uint8Array): boolean {
-    const isNeedless = !this.#isPeer && this.#hasRoom();
-    if (!this.isPaced || isNeedless || payload.length > FRAGMENT_BYTES) return false;
-    this.#ahead.push([channel, AHEAD, payload]);
-    this.#flush();
+    const fits = payload.length <= FRAGMENT_BYTES && this.#bytesInTransit < AHEAD_WINDOW_BYTES;
+    if (!this.isPaced || !fits || (!this.#isPeer && this.#hasRoom())) return false;
+    this.#writeAlone([channel, AHEAD, payload]);
     return true;
   }
 
@@ -160,7 +160,6 @@ export class Multiplexer {
   }
 
   #flush(ignoresPace?: boolean): void {
-    while (this.#ahead.length && this.#hasRoom(true)) this.#writeAlone(this.#ahead.shift()!);
     while (this.#queues.size && this.#hasRoom(ignoresPace)) {
       const batch: Frame[] = [];
       const limit = this.#bytesInTransit + Math.min(this.#pacedWindow / 4, this.#isPeer ? Infinity : BATCH_BYTES);
@@ -185,7 +184,8 @@ export class Multiplexer {
 
   /** Takes the next frame of the first channel, and moves that channel to the end. */
   #takeTurn(): Frame {
-    const [channel, queue] = this.#queues.entries().next().value!;
+    const [first] = this.#queues;
+    const [channel, queue] = first!;
     const [, kind, payload] = queue[0]!;
     // Every client accepts short fragments. A request to open must fit into one frame.
     const size = kind === MESSAGE && (this.isPaced || this.#isPeer) ? this.#pacedWindow >> 3 : FRAGMENT_BYTES;
