@@ -16,8 +16,8 @@ import { Line, STEP_MS } from "./line.ts";
 import type { LineOptions } from "./line.ts";
 
 export const SLOW = { name: "slow", kbits: 64, roundTripMs: 300 };
-export const DISTANT = { name: "distant", kbits: 256, roundTripMs: 1_000 };
-export const SLOW_AND_DISTANT = { name: "slow and distant", kbits: 64, roundTripMs: 1_000 };
+const DISTANT = { name: "distant", kbits: 256, roundTripMs: 1_000 };
+const SLOW_AND_DISTANT = { name: "slow and distant", kbits: 64, roundTripMs: 1_000 };
 export const LINES = [SLOW, DISTANT, SLOW_AND_DISTANT];
 /** For rows with documents, which have two transports. */
 export const LINES_AND_TRANSPORTS = LINES.flatMap((line) => TRANSPORTS.map((transport) => ({ ...line, transport })));
