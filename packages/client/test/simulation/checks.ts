@@ -31,7 +31,7 @@ export async function checkChanges(world): Promise<void> {
     world.log(`${name} ends with ${kind} [${wordsIn(value).join("")}]`);
   for (const word of ledger.owed())
     if (!kept.has(word) && !isRefused(world, word))
-      world.report("lost", ledger.changeOf(word).name, `${word} is nowhere`);
+      world.report("lost", ledger.changeOf(word).name, `${word} is nowhere`, { word });
   for (const record of await sites.records(0)) {
     checkOrder(world, record);
     if (!items.some(({ name }) => name === record.name)) checkDeletions(world, record);
@@ -44,11 +44,23 @@ export async function checkPhotos(world): Promise<void> {
   const items = tabs.flatMap(({ outbox }) => outbox.state.items).filter(({ error }) => error);
   const erased = ledger.discardedByErasures();
   for (const { name, value } of await sites.records(0)) {
-    for (const { photo, tab, mayBeUndone } of wordsIn(value.marks).map((mark) => ledger.changeOf(mark))) {
-      if (!photo || mayBeUndone || erased.has(photo.id) || !(photo.isStored || tab.isRunning)) continue;
+    for (const word of wordsIn(value.marks)) {
+      const { photo, tab, mayBeUndone } = ledger.changeOf(word);
+      if (!photo || mayBeUndone || photo.mayBeUndone || erased.has(photo.id) || !(photo.isStored || tab.isRunning))
+        continue;
       const files = [...items, ...(await sites.peers[0].files(name))];
-      if (!files.some(({ id }) => id === photo.id)) world.report("photo", name, `lacks the file ${photo.id}`);
+      if (!files.some(({ id }) => id === photo.id)) world.report("photo", name, `lacks the file ${photo.id}`, { word });
     }
+  }
+}
+
+/** Check 1, once every file is an hour old: none waits silently, and none has timed out although its record names it. */
+export async function checkWaitingFiles(world): Promise<void> {
+  const records = await world.sites.records(0);
+  for (const { name, id, error } of world.tabs.flatMap((tab) => tab.unsentFiles)) {
+    const isNamed = records.some((record) => record.name === name && JSON.stringify(record.value).includes(id));
+    if (!error) world.report("stuck", name, `the file ${id} stays in an outbox without an error`);
+    else if (error.code === "timeout" && isNamed) world.report("stuck", name, `the file ${id} misses its record`);
   }
 }
 
@@ -96,9 +108,11 @@ export async function checkGivenBack(world, copies, denied?): Promise<void> {
 /** A record that has a patch does not have the value which that patch has replaced. */
 function checkOrder(world, { name, value }): void {
   for (const mark of wordsIn(value.marks)) {
-    const { patch, shown } = world.ledger.changeOf(mark);
-    if (patch.note && shown.includes(value.note))
+    const { patch, shown, unseenNote, mayBeUndone } = world.ledger.changeOf(mark);
+    if ("note" in patch && shown.includes(value.note))
       world.report("reverted", name, `has ${value.note}, which its user had replaced with ${patch.note}`);
+    if (unseenNote && unseenNote === value.note && !mayBeUndone)
+      world.report("unremoved", name, `has ${value.note}, which a later null was to remove`, { word: mark });
   }
 }
 
@@ -106,8 +120,8 @@ function checkDeletions(world, { name, value }): void {
   const { ledger } = world;
   for (const change of ledger.changes) {
     if (change.patch || change.name !== name || change.mayBeUndone || !ledger.isAcknowledged(change)) continue;
-    const word = wordsIn(value).find((one) => change.shown.includes(one));
-    if (word) world.report("undeleted", name, `has ${word}, which a user had deleted`);
+    const word = wordsIn(value).find((one) => change.shown.includes(one) || change.draft?.includes(one));
+    if (word) world.report("undeleted", name, `has ${word}, which a user had deleted`, { word, deletion: change });
   }
 }
 

@@ -3,7 +3,7 @@ import { DatabaseSync } from "node:sqlite";
 import { sqliteStorage } from "../../src/sqlite.ts";
 import { oneOf } from "./chance.ts";
 import { Line } from "./network.ts";
-import { Lane } from "./time.ts";
+import { Lane, now } from "./time.ts";
 import { wordsIn } from "./words.ts";
 
 const STORAGE_DELAYS_MS = [0, 0, 1, 1, 3, 10, 40];
@@ -17,6 +17,9 @@ export class Device {
   readonly slots = [];
   /** While the device sleeps, it resolves at the end of that. */
   waking: Promise<void> | undefined;
+  /** Until these times, the messages between its tabs and the patches that its documents send do not arrive. */
+  messagesHeldUntil = 0;
+  sessionsHeldUntil = 0;
   readonly #database = new DatabaseSync(":memory:");
   readonly #disk = new Lane();
   readonly #channels = new Set();
@@ -64,7 +67,8 @@ export class Device {
       for (const other of channels) {
         if (other === own || other.name !== name) continue;
         const copy = structuredClone(message);
-        other.lane.after(oneOf(MESSAGE_DELAYS_MS), () => channels.has(other) && other.receive(copy));
+        const delayMs = Math.max(oneOf(MESSAGE_DELAYS_MS), this.messagesHeldUntil - now());
+        other.lane.after(delayMs, () => channels.has(other) && other.receive(copy));
       }
     };
     return { post, close: () => void channels.delete(own) };

@@ -16,12 +16,20 @@ export class Ledger {
   /** The patches and deletions of the tabs and the office, oldest first. */
   readonly changes = [];
   readonly erasures = [];
+  readonly renames = [];
+  readonly restoreTimes = [];
+  firstFaultAt = Infinity;
+  /** The sessions that have brought content to a site which had no document of that name. */
+  readonly sessionCreations = [];
+  /** The photos that were added before their patch. */
+  readonly #picked = [];
   /** The writes that peers have answered, each with its tab and outcome. */
   readonly writes = [];
   /** By name and word, the incarnation in which a peer has last sent it to a device. */
   readonly served = new Map<string, number>();
   readonly #byWord = new Map();
-  readonly #savedInSessions = new Set<string>();
+  /** By word, when a rule has first accepted it from a session. */
+  readonly savedInSessions = new Map<string, number>();
   readonly #excused = new Set<string>();
   /** The words that have reached a peer, with the incarnation that their name had there. */
   readonly #arrivals = [];
@@ -52,6 +60,7 @@ export class Ledger {
       isBlind,
       isOnline,
       isTyped,
+      at: now(),
       appliedTo: [...unsaved],
       words,
       promise: "none",
@@ -79,10 +88,21 @@ export class Ledger {
     return this.#known.get(key)!;
   }
 
-  sent(tab, { name, update, delete: isDeletion }): void {
+  /** Notes which record the device knows under the name, when its user adds a photo without a patch. */
+  picked({ device }, name, photo): void {
+    this.#picked.push(Object.assign(photo, { pickedIn: targetOf(this.#heard.get(`${device.user} ${name}`) ?? 0) }));
+  }
+
+  /** The incarnations that the name had at the peers when the word reached them there. */
+  arrivalsOf(word, name): number[] {
+    return this.#arrivals.filter((one) => one.name === name && one.words.includes(word)).map((one) => one.incarnation);
+  }
+
+  sent(tab, { name, update, creator, delete: isDeletion }): void {
     for (const change of wordsInBase64(update).map((word) => this.changeOf(word))) {
       change.isSent = true;
       change.sentAt ??= now();
+      change.isCreation ??= creator !== undefined;
     }
     const deletion = isDeletion && this.#of(tab.device, name).find(({ patch, isSent }) => !patch && !isSent);
     if (deletion) deletion.isSent = true;
@@ -91,17 +111,24 @@ export class Ledger {
   /** The rule has seen a document, which a session may have brought. */
   ruled(document, isRefused): void {
     for (const word of isRefused ? [] : wordsIn(document))
-      if (this.changeOf(word).isInSession && !this.#saved().has(word)) this.#savedInSessions.add(word);
+      if (this.changeOf(word).isInSession && !this.#saved().has(word)) this.savedInSessions.set(word, now());
   }
 
   arrived(words, name, incarnation, isRename = false): void {
     this.#arrivals.push({ words, name, incarnation, isRename });
   }
 
+  arrivedInSession(word, site, incarnation): void {
+    const { name } = this.changeOf(word);
+    this.arrived([word], name, incarnation);
+    if (incarnation % 2 === 0) this.sessionCreations.push({ word, site });
+  }
+
   judged(tab, { name, base, update, delete: isDeletion }, outcome): void {
     const structs = update ? Y.decodeUpdate(Buffer.from(update, "base64")).structs : [];
     const passedOn = update || isDeletion ? [] : wordsInBase64(base);
-    this.writes.push({ tab, name, outcome, structs, passedOn, words: wordsInBase64(update) });
+    const content = { structs, passedOn, words: wordsInBase64(update), base: wordsInBase64(base) };
+    this.writes.push({ tab, name, outcome, isDeletion, at: now(), ...content });
   }
 
   /** The words that the device has tried to give back under this name, and that the rule has refused. */
@@ -136,11 +163,12 @@ export class Ledger {
 
   /** `left` has the words that a peer still has, and `incarnationOf` gives the latest incarnation of a name. */
   restored(left, incarnationOf): void {
+    this.restoreTimes.push(now());
     const ofOffice = this.changes.flatMap(({ tab, words }) => (tab ? [] : words));
     // No rule sees text in a removed section, so its arrival is all that tells that a peer has saved it.
     const hidden = this.#arrivals.flatMap(({ words }) => words).filter((word) => this.changeOf(word)?.isHidden);
     for (const word of [...this.#saved(), ...ofOffice, ...hidden]) if (!left.has(word)) this.#excused.add(word);
-    for (const change of this.changes) change.mayBeUndone = true;
+    for (const one of [...this.changes, ...this.#picked]) one.mayBeUndone = true;
     for (const erasure of this.erasures) erasure.isLost ||= incarnationOf(erasure.name) < erasure.incarnation;
   }
 
@@ -164,7 +192,7 @@ export class Ledger {
     const earlier = this.changes.filter((change) => change.name === name).flatMap(({ words }) => words);
     const words = new Set(wordsOf(before, name)).difference(spared);
     const removed = new Set(wordsOf(before)).difference(spared);
-    this.erasures.push({ name, incarnation, words, spared, earlier: [...earlier, ...removed] });
+    this.erasures.push({ at: now(), name, incarnation, words, spared, earlier: [...earlier, ...removed] });
   }
 
   isAcknowledged({ promise, tab }): boolean {
@@ -207,7 +235,7 @@ export class Ledger {
 
   #saved(): Set<string> {
     return new Set(this.writes.flatMap(({ outcome, words }) => (outcome === "saved" ? words : []))).union(
-      this.#savedInSessions,
+      this.savedInSessions,
     );
   }
 

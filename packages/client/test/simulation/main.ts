@@ -8,17 +8,19 @@ import "./time.ts";
 const { planOf } = await import("./plan.ts");
 const { SCENES, sceneOf } = await import("./scenes.ts");
 const { FILE_SCENES } = await import("./file-scenes.ts");
+const { FAULT_SCENES } = await import("./fault-scenes.ts");
 const { run } = await import("./world.ts");
 
-Object.assign(SCENES, FILE_SCENES);
+Object.assign(SCENES, FILE_SCENES, ...Object.values(FAULT_SCENES));
 
 const { values: options } = parseArgs({
   options: {
     seed: { type: "string", default: "1" },
     count: { type: "string", default: "1" },
-    scene: { type: "string" },
+    scene: { type: "string", multiple: true },
     "full-queue": { type: "boolean" },
     reduce: { type: "boolean" },
+    quiet: { type: "boolean" },
     verbose: { type: "boolean" },
   },
 });
@@ -27,14 +29,25 @@ const consecutive = (first) => Array.from({ length: Number(options.count) }, (_,
 const seeds = options.seed.split(",").flatMap(consecutive);
 const scenesOf = (seed) =>
   Object.keys(SCENES)
-    .filter((title) => title.includes(options.scene))
+    .filter((title) => options.scene.some((text) => title.includes(text)))
     .map((title) => sceneOf(title, seed));
+/** How many runs have failed, and how many have met each known fault. */
+const counts = new Map([
+  ["ran", 0],
+  ["failed", 0],
+]);
+const count = (label) => counts.set(label, (counts.get(label) ?? 0) + 1);
 for (const steps of seeds.flatMap(options.scene === undefined ? planOf : scenesOf)) {
   const plan = { ...steps, hasFullQueue: options["full-queue"] };
   const result = await run(plan);
   print(plan, options.reduce && result.violation ? await reduce(plan, result) : result);
-  if (result.violation) process.exitCode = 1;
+  count("ran");
+  for (const title of result.knownFaults) count(`met † ${title}`);
+  if (!result.violation) continue;
+  count("failed");
+  process.exitCode = 1;
 }
+for (const [label, runs] of counts) console.error(`${String(runs).padStart(5)} ${label}`);
 
 /** Leaves out ever smaller groups of steps, as long as the same kind of violation remains. */
 async function reduce(plan, result) {
@@ -52,13 +65,17 @@ async function reduce(plan, result) {
   return smallest;
 }
 
-function print({ seed, title }, { transcript, violation }): void {
+function print({ seed, title }, { transcript, violation, knownFaults }): void {
+  if (options.quiet && !violation && knownFaults.length === 0) return;
   const concerns = (line) => line.includes(violation.name) || !line.includes("jobs/");
   const shown =
-    options.verbose || options.reduce ? transcript : transcript.filter((line) => violation && concerns(line));
+    options.verbose || options.reduce
+      ? transcript
+      : transcript.filter((line) => violation && !options.quiet && concerns(line));
   const label = title ? `seed ${seed} --scene "${title}"` : `seed ${seed}`;
   const verdict = violation ? `${violation.kind}: ${violation.name} ${violation.detail}` : "passed";
-  const lines = [...shown, `${label} (transcript ${hash("sha1", transcript.join()).slice(0, 8)}) ${verdict}`];
+  const met = knownFaults.map((fault) => ` † ${fault}`).join("");
+  const lines = [...shown, `${label} (transcript ${hash("sha1", transcript.join()).slice(0, 8)}) ${verdict}${met}`];
   if (violation)
     lines.push(
       `Replay: npm run simulate -- --records --${label}${options["full-queue"] ? " --full-queue" : ""} --reduce`,

@@ -2,7 +2,7 @@
 import type { PullLine, PushResponse } from "../../src/wire/collection-protocol.ts";
 import { oneOf } from "./chance.ts";
 import { URLS } from "./sites.ts";
-import { pass } from "./time.ts";
+import { now, pass } from "./time.ts";
 import { wordsIn, wordsInBase64 } from "./words.ts";
 
 const FAST_MS = [1, 1, 2, 5, 20, 60];
@@ -62,6 +62,8 @@ export function fetchFrom(tab, url, { signal, ...init }) {
     const call = new Call(tab, site, url, init);
     // A request that its sender has given up may still arrive.
     if (!(await travel("request"))) return;
+    if (call.hasMarksInSession && now() < tab.device.sessionsHeldUntil)
+      await pass(tab.device.sessionsHeldUntil - now());
     const response = await call.ask();
     if (!response) return fail();
     if (line.kind === LAGGING && call.hasWrites) await pass(LAG_MS);
@@ -107,6 +109,10 @@ class Call {
     return this.#writes.length > 0;
   }
 
+  get hasMarksInSession(): boolean {
+    return this.#sessionWords.some((word) => word.startsWith("<m"));
+  }
+
   get #isSession(): boolean {
     return String(this.#url).includes("&session=");
   }
@@ -130,8 +136,10 @@ class Call {
       );
     else if (response.ok) this.#lines = text.split("\n").flatMap((line) => (line ? JSON.parse(line) : []));
     for (const [index, write] of this.#writes.entries()) {
-      const outcome = this.#lines[0]?.results[index].outcome ?? response.status;
-      this.#tab.log(`writes at site ${this.#site}: ${describeWrite(write)}: ${outcome}`);
+      const { outcome = response.status, message } = this.#lines[0]?.results[index] ?? {};
+      this.#tab.log(
+        `writes at site ${this.#site}: ${describeWrite(write)}: ${outcome}${message ? ` (${message})` : ""}`,
+      );
       ledger.judged(this.#tab, write, outcome);
     }
     return new Response(text || null, response);
@@ -142,7 +150,7 @@ class Call {
     for (const word of this.#sessionWords) {
       const { name } = ledger.changeOf(word);
       this.#tab.log(`sends ${word} of ${name} in a session at site ${this.#site}`);
-      ledger.arrived([word], name, sites.incarnation(this.#site, name));
+      ledger.arrivedInSession(word, this.#site, sites.incarnation(this.#site, name));
     }
     const response = await peer.fetch(new Request(this.#url, this.#init));
     const bytes = await response.bytes();

@@ -3,6 +3,12 @@ import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { IS_FULL_RUN, LONG, rounds } from "@yarrow/testing/rounds";
+import { FAULT_SCENES } from "./fault-scenes.ts";
+
+/** The title of each scene that meets a known fault, with that of the fault. */
+const KNOWN = Object.entries(FAULT_SCENES).flatMap(([fault, scenes]) => Object.keys(scenes).map((one) => [one, fault]));
+/** Some faults need the user's value to win a merge, which depends on the random ids of a seed. */
+const FAULT_SEEDS_MAX = 12;
 
 /** Resolves to one line for each run, with the hash of its transcript. */
 function simulate(...flags): Promise<string[]> {
@@ -29,5 +35,17 @@ it("[COL60] [DEV1] so do runs in which the peers' queue of devices is always ful
 
 it("[COL60] [COL361] [RULE14] the scenes pass the same checks", LONG, async () => {
   const runs = await simulate("--scene", "", "--count", `${rounds(2)}`);
-  expect(runs.length).toBeGreaterThan(1);
+  const plain = runs.filter((run) => !KNOWN.some(([scene]) => run.includes(`"${scene}"`)));
+  expect(plain.length).toBeGreaterThan(1);
+  expect(plain.filter((run) => run.includes("†"))).toEqual([]);
+});
+
+it("[COL362] the scene of each known fault meets that fault", LONG, async () => {
+  const missing = new Map(KNOWN);
+  for (let seed = 1; seed <= FAULT_SEEDS_MAX && missing.size > 0; seed++) {
+    const runs = await simulate("--seed", `${seed}`, ...[...missing.keys()].flatMap((scene) => ["--scene", scene]));
+    for (const [scene, fault] of missing)
+      if (runs.some((run) => run.includes(`"${scene}"`) && run.endsWith(`† ${fault}`))) missing.delete(scene);
+  }
+  expect(missing).toEqual(new Map());
 });

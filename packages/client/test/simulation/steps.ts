@@ -29,6 +29,35 @@ const USER_STEPS = {
     write(world, step, { ...patchOf(step), photos: { [step.id]: photo.id } }).photo = photo;
   },
 
+  /** A form adds its photo before Save. The user abandons it, unless `savePhoto` follows in the same tab. */
+  pickPhoto(world, step) {
+    const tab = world.tabOf(step);
+    listFor(tab, step);
+    tab.log(`picks a photo for ${step.name}`);
+    const photo = tab.addPhoto(step.name);
+    tab.forms.set(step.name, photo);
+    world.ledger.picked(tab, step.name, photo);
+  },
+
+  savePhoto(world, step) {
+    const { forms } = world.tabOf(step);
+    const [name, photo] = [...forms][0] ?? [];
+    if (!forms.delete(name)) return;
+    write(world, { ...step, name }, { ...patchOf(step), photos: { [step.id]: photo.id } }).photo = photo;
+  },
+
+  /** The record may be one that the device has never had, as when the user scans its label. */
+  async removeNote(world, step) {
+    const { ledger, sites } = world;
+    const notes = [];
+    for (const site of [0, 1])
+      notes.push((await sites.records(site)).find(({ name }) => name === step.name)?.value.note);
+    const isUnknown = ledger.known(world.devices[step.device], step.name).size === 0;
+    const change = write(world, step, { ...patchOf(step), note: null });
+    const isOld = notes[0] && notes[0] === notes[1] && ledger.changeOf(notes[0]).at < now() - ANSWER_MS;
+    if (isUnknown && isOld) change.unseenNote = notes[0];
+  },
+
   close(world, step) {
     const tab = world.tabOf(step);
     if (tab.lists.has(step.list)) tab.close(step.list);
@@ -78,18 +107,14 @@ const USER_STEPS = {
   closeDocument: (world, step) => world.tabOf(step).closeDocument(step.name),
 
   /** An editor takes input once it shows the record. */
-  type(world, { id, name, ...step }) {
-    const tab = world.tabOf(step);
-    const { doc, state } = tab.openDocument(name);
-    const data = doc.getMap("data");
-    if (data.size === 0 || state.readOnly) return;
-    const shown = wordsIn(data.toJSON());
-    const word = `<t${id}>`;
-    tab.log(`types ${word} in ${name} (${state.connection}), and sees [${shown.join("")}]`);
-    const change = world.ledger.add({ tab, name, patch: { [`typed${id}`]: word }, shown, isTyped: true });
-    change.promise = "memory";
-    data.set(`typed${id}`, word);
+  type(world, step) {
+    if (world.tabOf(step).openDocument(step.name).doc.getMap("data").size > 0) type(world, step);
   },
+
+  /** A form takes input even if its document is empty, because the record is new or has not arrived. */
+  typeUnseen: (world, step) => type(world, step),
+  typeMistake: (world, step) => type(world, step, HOURS_MAX + 1),
+  typeCorrection: (world, step) => type(world, step, HOURS_MAX),
 };
 
 const OFFICE_STEPS = {
@@ -103,6 +128,7 @@ const OFFICE_STEPS = {
     if (!(await atOffice(world, site, `renames ${name} to ${target}`, (peer) => peer.rename(name, target)))) return;
     const words = wordsOf(await sites.contents(site), target);
     ledger.arrived(words, target, incarnation, true);
+    ledger.renames.push({ site, name, target, words, at: now() });
     world.renameTargets.add(target);
     for (const word of words) world.renamedWords.add(word);
   },
@@ -133,6 +159,17 @@ export const FAULT_STEPS = {
   move: (world, step) => world.setLines(world.devices[step.device], ["down", "down"].with(step.site, "up")),
   line: (world, step) => world.setLines(world.devices[step.device], [step.line, oneOf([step.line, "up", "down"])]),
   lines: (world, step) => world.setLines(world.devices[step.device], step.lines),
+
+  /** Only scenes use these two, to make a race of milliseconds certain. */
+  holdMessages(world, { device, delayMs }) {
+    world.log(`messages between tabs wait for ${delayMs} ms`);
+    world.devices[device].messagesHeldUntil = now() + delayMs;
+  },
+
+  holdSessions(world, { device, delayMs }) {
+    world.log(`the patches that documents send wait for ${delayMs} ms`);
+    world.devices[device].sessionsHeldUntil = now() + delayMs;
+  },
 
   /** The device sleeps in the middle of whatever it is doing, and the office goes on. */
   async sleep(world, step) {
@@ -249,8 +286,11 @@ export const FAULT_STEPS = {
     await checkSavedLists(world);
   },
 
-  strikeStorage: (world, step) =>
-    world.tabOf(step).storage.strike(step.fault, oneOf([0, 0, 1, 2, 4]), oneOf([1, 1, 3, 30])),
+  strikeStorage(world, step) {
+    const { fault, passing = oneOf([0, 0, 1, 2, 4]), calls = oneOf([1, 1, 3, 30]) } = step;
+    world.tabOf(step).storage.strike(fault, passing, calls);
+  },
+
   healStorage: (world, step) => world.tabOf(step).storage.heal(),
 
   stallStorage(world, step) {
@@ -295,8 +335,11 @@ function write(world, step, patch) {
   const shown = tab.shownWords(name);
   const isBlind = !records.some((record) => record.name === name);
   const change = world.ledger.add({ tab, name, patch, shown, isBlind, isOnline: connection !== "offline" });
-  for (const word of tab.documentWords(name))
+  change.shownInDocument = tab.documentWords(name);
+  for (const word of change.shownInDocument)
     if (isBlind || world.ledger.changeOf(word).tab?.device === tab.device) change.seen.add(word);
+  // No list shows a refused draft that only its document has.
+  if (tab.isRefusedDraft(name)) change.draft = change.shownInDocument;
   change.isMistyped = patch?.hours > HOURS_MAX;
   tab.log(`${describe(name, patch)} in "${keyFor(tab, step)}" (${connection}), and sees [${shown.join("")}]`);
   const settle = (promise) => {
@@ -312,6 +355,20 @@ function write(world, step, patch) {
   return change;
 }
 
+function type(world, { id, name, ...step }, hours?: number): void {
+  const tab = world.tabOf(step);
+  const { doc, state } = tab.openDocument(name);
+  if (state.readOnly) return;
+  const data = doc.getMap("data");
+  const shown = wordsIn(data.toJSON());
+  const patch = { [`typed${id}`]: `<t${id}>`, ...(hours && { hours }) };
+  tab.log(`types ${JSON.stringify(patch)} in ${name} (${state.connection}), and sees [${shown.join("")}]`);
+  world.ledger.add({ tab, name, patch, shown, isTyped: true }).promise = "memory";
+  doc.transact(() => {
+    for (const [key, value] of Object.entries(patch)) data.set(key, value);
+  });
+}
+
 /** The call has no base, so the record must not change after the office has read it. */
 function deleteAtOffice(world, step) {
   return world.sites.withLinkPaused(() => writeAtOffice(world, step, undefined));
@@ -321,12 +378,14 @@ async function writeAtOffice(world, { site, name }, patch) {
   const { sites, ledger } = world;
   const shown = wordsOf(await sites.records(site), name);
   const change = ledger.add({ name, patch, shown });
-  ledger.arrived(change.words, name, sites.incarnation(site, name));
+  change.incarnation = sites.incarnation(site, name);
+  ledger.arrived(change.words, name, change.incarnation);
+  sites.beforeOfficeWrite = undefined;
   const isDone = await atOffice(world, site, `${describe(name, patch)}, and sees [${shown.join("")}]`, (peer) =>
     patch ? peer.write(name, patch, { format: "merge-patch", root: "data", shared: true }) : peer.delete(name),
   );
-  // A patch without a base also replaces what has arrived since the office read the record.
-  if (isDone && patch) for (const word of wordsIn(sites.beforeOfficeWrite)) change.seen.add(word);
+  // A write without a base also replaces what has arrived since the office read the record.
+  if (isDone) for (const word of wordsIn(sites.beforeOfficeWrite)) change.seen.add(word);
   change.promise = isDone ? "stored" : "rejected";
 }
 

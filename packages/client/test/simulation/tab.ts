@@ -29,6 +29,8 @@ export class Tab {
   readonly documents = new Set();
   readonly #editors = new Set();
   readonly #openedNames = new Set();
+  /** By name, the photo that the user has picked, and has not saved yet. */
+  readonly forms = new Map();
   outbox;
   /** Whether a list has published a state that the checks have not seen. */
   hasChanged = false;
@@ -98,9 +100,13 @@ export class Tab {
     return this.outbox;
   }
 
-  /** A photo may wait for its record forever, so the checks treat it apart. */
+  /** A photo may wait for its record for an hour, so the checks treat it apart. */
   get unsentRecords() {
     return this.outbox.state.items.filter(({ kind }) => kind !== "file");
+  }
+
+  get unsentFiles() {
+    return this.outbox.state.items.filter(({ kind }) => kind === "file");
   }
 
   open(key) {
@@ -162,6 +168,14 @@ export class Tab {
   documentWords(name, areDeleted = false): string[] {
     const isMeant = (one) => one.name === name && (areDeleted ? one.state.connection === "deleted" : !hasEnded(one));
     return wordsIn([...this.documents].filter(isMeant).map(({ doc }) => doc.getMap("data").toJSON()));
+  }
+
+  /** Whether a rule refuses the open document, of which no peer has anything. */
+  isRefusedDraft(name): boolean {
+    const { ledger } = this.world;
+    const isRefused = this.#editorOf(name)?.state.error?.code === "invalid";
+    const isOwnTyping = (word) => ledger.changeOf(word).tab === this && !ledger.savedInSessions.has(word);
+    return isRefused && this.documentWords(name).every((word) => ledger.changeOf(word).isTyped && isOwnTyping(word));
   }
 
   #editorOf(name) {

@@ -1,5 +1,6 @@
 /** One run: the sites, the devices, the steps of a plan, and the checks after them. */
 import { CHECK_ALL_MS } from "../../src/ended/limits.ts";
+import { RECORD_WAIT_MS } from "../../src/files/limits.ts";
 import { WITHHELD_RETRY_MS_MAX } from "../../src/wire/collection-limits.ts";
 import { POLL_MS } from "../../src/wire/limits.ts";
 import { INJECTED } from "./answer-faults.ts";
@@ -7,6 +8,7 @@ import { reseed } from "./chance.ts";
 import * as checks from "./checks.ts";
 import { Device } from "./device.ts";
 import { renewQueue } from "./full-queue.ts";
+import { knownFaultOf } from "./known-faults.ts";
 import { Ledger } from "./ledger.ts";
 import { NAMES } from "./plan.ts";
 import { Sites } from "./sites.ts";
@@ -21,7 +23,7 @@ const QUIET_MS = 5_000;
 /** A call that takes longer counts as stuck. */
 const CALL_MS_MAX = 120_000;
 
-/** Resolves to the transcript, and to the first violation if there is one. */
+/** Resolves to the transcript, the known faults that the run has met, and the first other violation if there is one. */
 export async function run(plan) {
   reseed(plan.seed);
   const world = new World(plan.hasFullQueue);
@@ -35,7 +37,7 @@ export async function run(plan) {
       .finally(() => world.close());
   await runInVirtualTime(play, () => world.checkTabs()).catch(crashed);
   process.off("unhandledRejection", crashed);
-  return { transcript: world.transcript, violation: world.violation };
+  return { transcript: world.transcript, violation: world.violation, knownFaults: [...world.knownFaults] };
 }
 
 class World {
@@ -57,6 +59,8 @@ class World {
   deniedCopies = [];
   /** The marks that a discard has ended. */
   readonly discarded = [];
+  /** The titles of their rows in the guarantees. */
+  readonly knownFaults = new Set();
   violation;
   /** Since the last calm. */
   #hasFaults = false;
@@ -75,8 +79,12 @@ class World {
     if (!this.violation) this.transcript.push(`${(now() / 1000).toFixed(3).padStart(9)}  ${line}`);
   }
 
-  report(kind, name, detail): void {
-    this.violation ??= { kind, name, detail };
+  /** A known fault does not end the run, so that it hides no other violation. */
+  report(kind, name, detail, facts = {}): void {
+    const fault = knownFaultOf(this, { kind, name, ...facts });
+    if (!fault) return void (this.violation ??= { kind, name, detail });
+    this.log(`${kind}: ${name} ${detail} († ${fault})`);
+    this.knownFaults.add(fault);
   }
 
   /** Starts the step's tab unless it is running. */
@@ -142,6 +150,7 @@ class World {
     for (const step of steps) {
       reseed(step.seed);
       this.#hasFaults ||= step.kind in FAULT_STEPS;
+      if (this.#hasFaults) this.ledger.firstFaultAt = Math.min(this.ledger.firstFaultAt, now());
       await STEPS[step.kind](this, step);
       if (step.pauseMs === 0) continue;
       await pass(step.pauseMs);
@@ -173,12 +182,14 @@ class World {
     await this.#acceptEverything();
     await checks.checkChanges(this);
     await checks.checkPhotos(this);
-    for (const tab of this.tabs) {
-      for (const item of tab.outbox.state.items) {
-        tab.log(`discards ${item.name}, which is ${item.error?.code}`);
-        await this.outcome(tab, tab.outbox.discard(item));
-      }
+    await this.#discard((tab) => tab.unsentRecords);
+    if (this.tabs.some((tab) => tab.unsentFiles.some(({ error }) => !error))) {
+      this.log("an hour passes");
+      jump(RECORD_WAIT_MS);
+      await this.calm();
+      await checks.checkWaitingFiles(this);
     }
+    await this.#discard((tab) => tab.outbox.state.items);
     await pass(this.#quietMs);
     await checks.checkLists(this);
     await this.#allowReturns();
@@ -187,6 +198,15 @@ class World {
     jump(CHECK_ALL_MS);
     await this.calm();
     await checks.checkErasedEverywhere(this);
+  }
+
+  async #discard(itemsOf): Promise<void> {
+    for (const tab of this.tabs) {
+      for (const item of itemsOf(tab)) {
+        tab.log(`discards ${item.name}, which is ${item.error?.code}`);
+        await this.outcome(tab, tab.outbox.discard(item));
+      }
+    }
   }
 
   /** An error excuses no change. Each one behind it must arrive once the peers stop refusing. */

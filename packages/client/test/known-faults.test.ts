@@ -1,0 +1,84 @@
+/**
+ * Each known fault (†) of the guarantees is shown by a test or a scene, which fails once the fault is repaired. Remove its
+ * row then, and turn the assertion around.
+ */
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import * as Y from "yjs";
+import { patch, startClinics } from "@yarrow/core/test/features/moves/clinics.ts";
+import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
+import { settle, startPeer, until } from "@yarrow/core/test/peers.ts";
+import { Wire } from "./clients.ts";
+import { authorize, loadPumps, stored } from "./collection/collections.ts";
+import { FAULT_SCENES } from "./simulation/fault-scenes.ts";
+
+useIndexedDb();
+
+/** The faults without a scene in the simulation, each with the file and the title of its test. */
+const FAULT_TESTS = {
+  "Hidden content that is too large": ["document/hidden.test.ts", "hidden content is dropped if a peer refuses it"],
+  "A refused draft that is discarded while it is open as a document": [
+    "known-faults.test.ts",
+    "† a discarded draft replaces a newer value",
+  ],
+  "A [move between spaces](documents.md#late-changes)": [
+    "known-faults.test.ts",
+    "† late changes miss a moved document",
+  ],
+};
+
+const read = (path) => readFileSync(new URL(path, import.meta.url), "utf8");
+
+it("[COL362] every known fault has a scene or a test, and every such scene or test has its row", () => {
+  const rows = [...read("../../../docs/reference/guarantees.md").matchAll(/^\| (.+) † +\|/gm)].map(
+    ([, title]) => title,
+  );
+  expect(new Set(rows)).toEqual(new Set([...Object.keys(FAULT_SCENES), ...Object.keys(FAULT_TESTS)]));
+  for (const [file, title] of Object.values(FAULT_TESTS))
+    expect(read(file)).toMatch(new RegExp(`${title}.*",\\s+(LONG|async)`));
+});
+
+it("† a discarded draft replaces a newer value", async () => {
+  const validate = { "pumps/": ({ after }) => (after?.data?.price > 100 ? "Too expensive" : undefined) };
+  const peer = await startPeer({ authorize, validate, query: false });
+  const wire = await Wire.to(peer);
+  const { client, pumps } = await loadPumps([wire], { offline: crypto.randomUUID() });
+  const form = client.open("pumps/1");
+  await until(() => form.state.connection === "connected");
+  await pumps.patch("pumps/1", { price: 500, note: "Ann's" });
+  await until(() => form.isRefused && !!pumps.state.records[0].refused);
+  // Of two concurrent values, that of the lower client id loses.
+  const bobs = Object.assign(new Y.Doc(), { clientID: 65_536 });
+  const bobWrites = (fields) => {
+    for (const [key, value] of Object.entries(fields)) bobs.getMap("data").set(key, value);
+    return peer.importUpdate("pumps/1", Y.encodeStateAsUpdate(bobs));
+  };
+  await bobWrites({ note: "older", guest: "Bob" });
+  await until(() => form.doc.getMap("data").has("guest") && "guest" in pumps.state.records[0].value);
+  wire.cut();
+  await pumps.discard("pumps/1");
+  await bobWrites({ note: "newer" });
+  wire.mode = "up";
+  form.reconnect();
+  await form.saved();
+  await settle(peer);
+  expect(await stored(peer, "pumps/1")).toEqual({ note: "older", guest: "Bob" });
+  expect((await peer.conflicts()).map(({ value }) => value)).toContain("newer");
+});
+
+it("† late changes miss a moved document", async () => {
+  const { hospital, clinic, duringOutage } = await startClinics();
+  for (const name of ["north/deleted", "north/versioned"]) await patch(clinic, name, { dose: 1 });
+  await duringOutage(async () => {
+    for (const id of ["deleted", "versioned"]) {
+      const { update, fingerprint } = await hospital.show(`north/${id}`);
+      await hospital.importUpdate(`south/${id}`, update);
+      await hospital.delete(`north/${id}`, { expects: fingerprint, moved: { files: [] } });
+    }
+    await clinic.delete("north/deleted");
+    await clinic.saveVersion("north/versioned", { label: "Signed" });
+  });
+  expect(await stored(hospital, "south/deleted")).toEqual({ dose: 1 });
+  expect(await hospital.versions("south/versioned")).toEqual([]);
+  expect(await hospital.conflicts({ prefix: "north/" })).toEqual([]);
+});

@@ -1,0 +1,112 @@
+/**
+ * Scenes that must meet a known fault, by the title of its row in the guarantees. They have the form of those in
+ * `scenes.ts`. A repair moves its scene there, and removes the row.
+ */
+const AT_SHOP = { site: 1 };
+const WHOLE_LIST = { list: "all" };
+/** No tab has a list of this name, or an outbox, unless a step opens one. */
+const UNLISTED = { name: "jobs/b/1", list: "team", hasOutbox: false };
+
+export const FAULT_SCENES = {
+  "A `null` for a record that the device never had": {
+    "a note outside the selection is removed offline": [
+      ["officePatch", { status: "paid" }],
+      "open",
+      "offline",
+      "removeNote",
+    ],
+  },
+  "A restore that removes the only copy of a conflict": {
+    "a tablet gives a merged record back to a restored shop": [
+      "officePatch",
+      ["backUp", AT_SHOP],
+      ["open", AT_SHOP],
+      "offline",
+      "patch",
+      "officePatch",
+      "split",
+      ["move", { site: 1, pauseMs: 6_000 }],
+      "offline",
+      ["restore", AT_SHOP],
+      ["move", { site: 1, pauseMs: 20_000 }],
+    ],
+  },
+  "A deleted draft that stays in its document": {
+    "a draft is deleted while its corrected document is being sent": [
+      ["open", WHOLE_LIST],
+      "openDocument",
+      "mistype",
+      ["holdSessions", { delayMs: 2_000, pauseMs: 0 }],
+      ["typeCorrection", { pauseMs: 1_000 }],
+      "delete",
+    ],
+    "a deleted draft gets further typing": [
+      ["open", WHOLE_LIST],
+      "openDocument",
+      "mistype",
+      ["delete", { pauseMs: 0 }],
+      "type",
+      "reload",
+    ],
+  },
+  "A file whose patch ends in another record": {
+    "a record is renamed between picking a photo and saving": [
+      "officePatch",
+      "open",
+      "pickPhoto",
+      "rename",
+      "savePhoto",
+    ],
+  },
+  "A file of a record that two sites have renamed": {
+    "a photo waits while two sites rename its record": [
+      "officePatch",
+      "open",
+      "offline",
+      "photograph",
+      "split",
+      "rename",
+      ["rename", { site: 1, target: "bills/2" }],
+      ["join", { pauseMs: 6_000 }],
+    ],
+  },
+  "A file of a record that only its open document has created at two sites": {
+    "a document brings its record to two sites, of which one renames it": [
+      "split",
+      "offline",
+      ["typeUnseen", UNLISTED],
+      ["reload", UNLISTED],
+      ["openDocument", UNLISTED],
+      ["openDocument", { ...UNLISTED, ...AT_SHOP, slot: 1 }],
+      "online",
+      ["open", { ...WHOLE_LIST, slot: 1 }],
+      ["photograph", { ...UNLISTED, ...WHOLE_LIST, slot: 1 }],
+      ["rename", UNLISTED],
+    ],
+  },
+  "One name that is open in two tabs at disconnected sites, after an erasure": {
+    "a second tab brings a new record into the erased one at the office": [
+      ["patch", { device: 1 }],
+      "split",
+      ["rename", AT_SHOP],
+      ["erase", AT_SHOP],
+      ["open", AT_SHOP],
+      "patch",
+      "openDocument",
+      ["openDocument", { slot: 1 }],
+    ],
+  },
+  "A deletion at a site that has not heard of an erasure": {
+    "a document brings a new record to an office that deletes it": [
+      "officePatch",
+      "split",
+      ["erase", AT_SHOP],
+      ["open", AT_SHOP],
+      "patch",
+      "openDocument",
+      "type",
+      ["move", { site: 0, pauseMs: 6_000 }],
+      "officeDelete",
+    ],
+  },
+};

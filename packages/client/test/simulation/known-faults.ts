@@ -1,0 +1,86 @@
+/**
+ * The known faults that a run can meet, by the titles of their rows in the guarantees. Each condition says whether a
+ * violation is the one that its row describes. `fault-scenes.ts` shows them all.
+ */
+import { targetOf } from "../../src/wire/collection-protocol.ts";
+
+/** A session's request that has left before a deletion was answered arrives within this time. */
+const UNDER_WAY_MS = 10_000;
+
+const KNOWN_FAULTS = {
+  "A `null` for a record that the device never had": { kind: "unremoved", isMet: wasSentAsCreation },
+  "A restore that removes the only copy of a conflict": { kind: "lost", isMet: hasRivalThatWasGivenBack },
+  "A deleted draft that stays in its document": { kind: "undeleted", isMet: hasReturnedFromDocument },
+  "A file whose patch ends in another record": { kind: "photo", isMet: wasSavedInLaterRecord },
+  "A file of a record that two sites have renamed": { kind: "photo", isMet: hasMetTwoRenames },
+  "A file of a record that only its open document has created at two sites": { kind: "photo", isMet: hasTwoOrigins },
+  "One name that is open in two tabs at disconnected sites, after an erasure": { kind: "lost", isMet: isMixedByTabs },
+  "A deletion at a site that has not heard of an erasure": { kind: "undeleted", isMet: wasDeletedAtUnawareSite },
+};
+
+/** A violation has its `kind` and `name`, the `word` that shows it, and the `deletion` that it has undone. */
+export function knownFaultOf({ ledger }, violation): string | undefined {
+  const facts = { ...violation, change: ledger.changeOf(violation.word) };
+  const [title] =
+    Object.entries(KNOWN_FAULTS).find(([, { kind, isMet }]) => kind === facts.kind && isMet(ledger, facts)) ?? [];
+  return title;
+}
+
+/** A device that can reach a peer fetches the record first. */
+function wasSentAsCreation(ledger, { change }): boolean {
+  return change.isCreation && ledger.firstFaultAt <= change.sentAt;
+}
+
+function hasRivalThatWasGivenBack(ledger, { name, word, change }): boolean {
+  const restoredAt = ledger.restoreTimes.find((at) => at >= change.at);
+  if (change.patch.note !== word || restoredAt === undefined) return false;
+  const rivals = ledger.changes.filter((one) => one.name === name && one.patch?.note && one.at <= restoredAt);
+  const concurrent = rivals.filter((one) => one !== change && !one.seen.has(word) && !change.seen.has(one.patch.note));
+  const givenBack = ledger.writes.filter((one) => one.name === name && one.at >= restoredAt && one.outcome === "saved");
+  return concurrent.some(({ patch }) => givenBack.some(({ base }) => base.includes(patch.note)));
+}
+
+function hasReturnedFromDocument(ledger, { name, word, deletion }): boolean {
+  const acceptedAt = ledger.savedInSessions.get(word);
+  if (!deletion.tab || !(acceptedAt >= deletion.at)) return false;
+  const isOfDevice = (one) => one.name === name && one.tab?.device === deletion.tab.device;
+  const answer = ledger.writes.find((one) => isOfDevice(one) && one.isDeletion && one.at >= deletion.at);
+  const wasBeingSent = !!answer && acceptedAt <= answer.at + UNDER_WAY_MS;
+  const seen = [...deletion.shown, ...deletion.shownInDocument];
+  const isFurtherTyping = (one) =>
+    isOfDevice(one) && one.isTyped && one.shown.includes(word) && !seen.includes(one.words[0]);
+  return wasBeingSent || ledger.changes.some(isFurtherTyping);
+}
+
+/** Only a photo that was added before its patch has `pickedIn`. */
+function wasSavedInLaterRecord(ledger, { word, change: { name, photo } }): boolean {
+  return ledger.arrivalsOf(word, name).some((incarnation) => targetOf(incarnation) > photo.pickedIn);
+}
+
+function hasMetTwoRenames(ledger, { name, change }): boolean {
+  const renames = ledger.renames.filter((one) => one.name === change.name);
+  const own = renames.findLast(({ target }) => target === name);
+  const isRival = ({ site, target, words }) =>
+    site !== own.site && target !== name && words.some((word) => own.words.includes(word));
+  return !!own && renames.some(isRival);
+}
+
+function hasTwoOrigins(ledger, { name, change }): boolean {
+  const rename = ledger.renames.findLast((one) => one.name === change.name && one.target === name);
+  const creations = ledger.sessionCreations.filter(({ word }) => rename?.words.includes(word));
+  return new Set(creations.map(({ site }) => site)).size === 2;
+}
+
+function isMixedByTabs(ledger, { name, word }): boolean {
+  const rename = ledger.renames.find((one) => one.name === name && one.words.includes(word));
+  const erasure = rename && ledger.erasures.find((one) => one.name === name && one.at >= rename.at);
+  const isNew = (one) => erasure && one.name === name && one.at >= erasure.at && one.patch?.note && one.isInSession;
+  const hasMetOldRecord = ({ patch }) => ledger.arrivalsOf(patch.note, name).some((one) => one < erasure.incarnation);
+  const hasTwoTabs = ({ tab }) => tab?.device.slots.filter((one) => one.hasOpened(name)).length > 1;
+  return ledger.changes.some((one) => isNew(one) && hasMetOldRecord(one) && hasTwoTabs(one));
+}
+
+function wasDeletedAtUnawareSite(ledger, { name, change, deletion }): boolean {
+  const isUnheard = (erasure) => erasure.at <= change.at && erasure.incarnation > deletion.incarnation;
+  return !!change.tab && ledger.erasures.some((erasure) => erasure.name === name && isUnheard(erasure));
+}
