@@ -12,9 +12,14 @@ export function rounds(inFullRun: number): number {
   return IS_FULL_RUN ? inFullRun : Math.ceil(inFullRun / 10);
 }
 
-/** 1, 2, 3 and so on, one for each round. */
+/** The seeds in the variable `TEST_SEEDS`, or else the fixed ones. */
+export function seedsOr(fixed: number[]): number[] {
+  return process.env["TEST_SEEDS"]?.match(/\d+/g)?.map(Number) ?? fixed;
+}
+
+/** 1, 2, 3 and so on, one for each round, unless `TEST_SEEDS` names others. */
 export function seeds(inFullRun: number): number[] {
-  return Array.from({ length: rounds(inFullRun) }, (_, index) => index + 1);
+  return seedsOr(Array.from({ length: rounds(inFullRun) }, (_, index) => index + 1));
 }
 
 /** The cases of a sweep, of which a plain run takes the first tenth. Put the most representative ones first. */

@@ -3,7 +3,7 @@ import { ReadableDocument, encodeCopy } from "@yarrow/replica";
 import { create, oneOf, uint32 } from "lib0/prng";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { rounds } from "@yarrow/testing/rounds";
+import { seeds } from "@yarrow/testing/rounds";
 import { readRoot } from "../../src/collection/reader.ts";
 import { load } from "../../src/collection/updates.ts";
 import { valueOf } from "../../src/collection/values.ts";
@@ -33,7 +33,7 @@ function edit(random, doc) {
 
 it("[COL1, QRY2] a record has the value and the projection that Yjs gives it, also after concurrent edits", () => {
   const paths = new Set();
-  for (let seed = 1; seed <= rounds(1_000); seed++) {
+  for (const seed of seeds(1_000)) {
     const random = create(seed);
     const docs = [1, 2].map((clientID) => Object.assign(new Y.Doc({ gc: seed % 2 === 0 }), { clientID }));
     const updates = [];

@@ -1,6 +1,6 @@
 /** The fault test of the features above the engine; see README.md. */
 import { describe, expect, it, vi } from "vitest";
-import { IS_FULL_RUN, LONG } from "@yarrow/testing/rounds";
+import { IS_FULL_RUN, LONG, seedsOr } from "@yarrow/testing/rounds";
 import { Finisher } from "../../src/features/lineage/finisher.ts";
 import { check } from "./checks.ts";
 import { OPERATIONS } from "./operations.ts";
@@ -10,7 +10,7 @@ const named = (name) => OPERATIONS.find((operation) => operation.name === name);
 const PLACE = { group: "plain", name: "a", other: "b" };
 const LENGTH = IS_FULL_RUN ? {} : SHORT;
 
-it.each(IS_FULL_RUN ? [1, 2, 3, 4, 5, 6] : [3])(
+it.each(seedsOr(IS_FULL_RUN ? [1, 2, 3, 4, 5, 6] : [3]))(
   "[FLT1] [FLT4] random operations and faults lose, double and misattribute nothing (seed %i)",
   LONG,
   async (seed) => {

@@ -1,7 +1,7 @@
 import { congruential } from "@yarrow/testing/random";
 import { expect, test } from "vitest";
 import * as Y from "yjs";
-import { rounds } from "@yarrow/testing/rounds";
+import { seeds } from "@yarrow/testing/rounds";
 import { decodeStateVector } from "../../src/document/encoding/state-vector.ts";
 import { WithheldUpdate } from "../../src/document/updates/withheld-update.ts";
 
@@ -49,7 +49,7 @@ function history(seed: number): { states: Uint8Array[]; below: (limit: number) =
 }
 
 test("[PART2] the parts change nothing, and the closing update applies everything in one transaction", () => {
-  for (let seed = 1; seed <= rounds(90); seed++) {
+  for (const seed of seeds(90)) {
     const { states, below } = history(seed);
     const whole = docOf(states.at(-1)!);
     const copy = states[below(states.length - 1)]!;
@@ -75,7 +75,7 @@ test("[PART2] the parts change nothing, and the closing update applies everythin
 });
 
 test("[PART2] a copy that loads between the parts still ends as the whole document", () => {
-  for (let seed = 1; seed <= rounds(40); seed++) {
+  for (const seed of seeds(40)) {
     const { states, below } = history(seed);
     const withheld = new WithheldUpdate(states.at(-1)!, new Map());
     const tab = docOf(...partsOf(withheld, 100, below(12)));

@@ -1,7 +1,7 @@
 /** The guarantee for edits that meet after an outage, as users of real editors see it; see ../README.md. */
 import { expect, it, vi } from "vitest";
 import * as Y from "yjs";
-import { IS_FULL_RUN, LONG, sweep } from "@yarrow/testing/rounds";
+import { IS_FULL_RUN, LONG, seedsOr, sweep } from "@yarrow/testing/rounds";
 import { Searcher } from "../../../src/features/conflicts/searcher.ts";
 import { waitUntil } from "../sites.ts";
 import { dismissConflict, editInTab, restoreConflict, write } from "./actions.ts";
@@ -19,7 +19,7 @@ async function hideTyping(run, edit) {
   await run.perform(editInTab, here, { edit, block: 1 });
 }
 
-it.each(IS_FULL_RUN ? [1, 2, 3] : [1])(
+it.each(seedsOr(IS_FULL_RUN ? [1, 2, 3] : [1]))(
   "[FLT2] [CNF1] [CNF3] [CNF4] [CNF7] every word is visible, was removed on purpose or is in a conflict (seed %i)",
   LONG,
   async (seed) => {
@@ -79,7 +79,7 @@ it.each(sweep(HIDING))(
   },
 );
 
-it.each(IS_FULL_RUN ? [1, 2] : [2])(
+it.each(seedsOr(IS_FULL_RUN ? [1, 2] : [2]))(
   "[FLT2] [CNF2] five users who type, format and undo while online cause no conflict (%i sites)",
   LONG,
   async (siteCount) => {
