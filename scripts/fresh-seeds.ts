@@ -70,7 +70,7 @@ async function runOthers(): Promise<void> {
 async function run(label: string, words: string[], variables: Record<string, string> = {}): Promise<string> {
   const env = { ...process.env, ...variables };
   const child = spawn(process.execPath, words, { cwd: ROOT, env, stdio: ["ignore", "inherit", "pipe"] });
-  const [chunks, [code]] = await Promise.all([child.stderr.toArray(), once(child, "close")]);
-  if (code !== 0) failed.push(label);
+  const [chunks] = await Promise.all([child.stderr.toArray(), once(child, "close")]);
+  if (child.exitCode !== 0) failed.push(label);
   return Buffer.concat(chunks).toString();
 }

@@ -11,28 +11,28 @@ useIndexedDb();
 
 const NAME = "pumps/1";
 
-describe.each(BACKENDS.slice(0, 2))("on %s", (_, backend) => {
-  async function startRefusedDraft() {
-    const limit = { price: 100 };
-    const validate = { "pumps/": ({ after }) => (after?.data?.price > limit.price ? "Too expensive" : undefined) };
-    const peer = await startPeer({ authorize, validate, query: false });
-    const options = { offline: crypto.randomUUID(), storage: backend() };
-    const { client, pumps } = await loadPumps([peer], options);
-    const pump = client.open(NAME);
-    await until(() => pump.state.connection === "connected");
-    await pumps.patch(NAME, { price: 500 });
-    await until(() => !!pumps.state.records[0].refused);
-    /** The rule allows the record by the time of the next page. */
-    const storedAfterRestart = async () => {
-      limit.price = 1_000;
-      await outbox(startClient({ peers: [peer.url], token: "ann", ...options })).saved();
-      return stored(peer, NAME);
-    };
-    return { peer, options, client, pumps, pump, storedAfterRestart };
-  }
+async function startRefusedDraft(backend) {
+  const limit = { price: 100 };
+  const validate = { "pumps/": ({ after }) => (after?.data?.price > limit.price ? "Too expensive" : undefined) };
+  const peer = await startPeer({ authorize, validate, query: false });
+  const options = { offline: crypto.randomUUID(), storage: backend() };
+  const { client, pumps } = await loadPumps([peer], options);
+  const pump = client.open(NAME);
+  await until(() => pump.state.connection === "connected");
+  await pumps.patch(NAME, { price: 500 });
+  await until(() => !!pumps.state.records[0].refused);
+  /** The rule allows the record by the time of the next page. */
+  const storedAfterRestart = async () => {
+    limit.price = 1_000;
+    await outbox(startClient({ peers: [peer.url], token: "ann", ...options })).saved();
+    return stored(peer, NAME);
+  };
+  return { peer, options, client, pumps, pump, storedAfterRestart };
+}
 
+describe.each(BACKENDS.slice(0, 2))("on %s", (_, backend) => {
   it("[COL90] deleting a refused draft ends its open document", async () => {
-    const { client, pumps, pump, storedAfterRestart } = await startRefusedDraft();
+    const { client, pumps, pump, storedAfterRestart } = await startRefusedDraft(backend);
     await pumps.delete(NAME);
     await pumps.saved();
     expect(pump.state.connection).toBe("deleted");
@@ -41,7 +41,7 @@ describe.each(BACKENDS.slice(0, 2))("on %s", (_, backend) => {
   });
 
   it("[COL90] it removes the copy that an earlier page has stored, before the deletion counts as saved", async () => {
-    const { peer, options, client, storedAfterRestart } = await startRefusedDraft();
+    const { peer, options, client, storedAfterRestart } = await startRefusedDraft(backend);
     client.close();
     const next = await loadPumps([peer], options);
     await next.pumps.delete(NAME);
@@ -51,15 +51,30 @@ describe.each(BACKENDS.slice(0, 2))("on %s", (_, backend) => {
   });
 
   it("[COL90] it ends the document in another tab", async () => {
-    const { peer, options, pump } = await startRefusedDraft();
+    const { peer, options, pump } = await startRefusedDraft(backend);
     const { pumps } = await loadPumps([peer], options);
     await pumps.delete(NAME);
     await until(() => pump.state.connection === "deleted");
     expect(pump.hasEdits).toBe(false);
   });
 
+  it("[COL90] what was typed after the deletion stays in the outbox", async () => {
+    const { client, pumps, pump } = await startRefusedDraft(backend);
+    await until(() => pump.isRefused);
+    const unsent = outbox(client);
+    const deleted = pumps.delete(NAME);
+    pump.doc.getText("body").insert(0, "typed later");
+    await deleted;
+    await pumps.saved();
+    await expect
+      .poll(() => unsent.state.items)
+      .toMatchObject([{ kind: "document", name: NAME, error: { code: "deleted" } }]);
+  });
+});
+
+describe.each(BACKENDS.slice(0, 2))("on %s, a deletion", (_, backend) => {
   it("[COL90] it ends a draft that was written only through its document", async () => {
-    const { peer, client, pumps, storedAfterRestart } = await startRefusedDraft();
+    const { peer, client, pumps, storedAfterRestart } = await startRefusedDraft(backend);
     const form = client.open("pumps/2");
     await until(() => form.state.connection === "connected");
     form.doc.getMap("data").set("price", 500);
@@ -74,7 +89,7 @@ describe.each(BACKENDS.slice(0, 2))("on %s", (_, backend) => {
   it.each(["is open", "is closed"])(
     "[COL90] it ends a draft that only the document of another tab has taken, if that tab %s",
     async (other) => {
-      const { peer, options, client, storedAfterRestart } = await startRefusedDraft();
+      const { peer, options, client, storedAfterRestart } = await startRefusedDraft(backend);
       const name = "pumps/2";
       // Outside a selection, the first patch waits for the peer's record, and then reaches only other tabs' documents.
       const own = await loadPumps([peer], { ...options, where: { price: 500 } });
@@ -91,19 +106,6 @@ describe.each(BACKENDS.slice(0, 2))("on %s", (_, backend) => {
       expect(await stored(peer, name)).toBeUndefined();
     },
   );
-
-  it("[COL90] what was typed after the deletion stays in the outbox", async () => {
-    const { client, pumps, pump } = await startRefusedDraft();
-    await until(() => pump.isRefused);
-    const unsent = outbox(client);
-    const deleted = pumps.delete(NAME);
-    pump.doc.getText("body").insert(0, "typed later");
-    await deleted;
-    await pumps.saved();
-    await expect
-      .poll(() => unsent.state.items)
-      .toMatchObject([{ kind: "document", name: NAME, error: { code: "deleted" } }]);
-  });
 });
 
 it("[COL90] a draft whose name has ended meanwhile does not come back from its document", async () => {

@@ -73,7 +73,11 @@ it.each([true, false])(
     });
     const box = outbox(client);
     addOldFile(client);
-    const [logout, warn, confirm] = [vi.spyOn(client, "logout"), vi.fn(), vi.fn(() => agrees)];
+    const [logout, warn, confirm] = [
+      vi.spyOn(client, "logout"),
+      vi.fn<() => void>(),
+      vi.fn<() => boolean>(() => agrees),
+    ];
     await compileFunction(`${source}; return leave();`, ["client", "box", "confirm", "warn"])(
       client,
       box,

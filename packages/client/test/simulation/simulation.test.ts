@@ -41,7 +41,7 @@ it("[COL60] [COL361] [RULE14] the scenes pass the same checks", LONG, async () =
 });
 
 it("[COL362] the scene of each known fault meets that fault", LONG, async () => {
-  const missing = new Map(KNOWN);
+  const missing = new Map<string, string>(KNOWN);
   for (let seed = 1; seed <= FAULT_SEEDS_MAX && missing.size > 0; seed++) {
     const runs = await simulate("--seed", `${seed}`, ...[...missing.keys()].flatMap((scene) => ["--scene", scene]));
     for (const [scene, fault] of missing)

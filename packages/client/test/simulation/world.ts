@@ -60,7 +60,7 @@ class World {
   /** The marks that a discard has ended. */
   readonly discarded = [];
   /** The titles of their rows in the guarantees. */
-  readonly knownFaults = new Set();
+  readonly knownFaults = new Set<string>();
   violation;
   /** Since the last calm. */
   #hasFaults = false;
