@@ -111,7 +111,7 @@ export class UnsentDocuments implements UnsentSource {
       if (step === "defer") hasDeferred = true;
     }
     for (const name of failed) await this.#read(name);
-    this.unreadable = names ? undefined : this.#client.offline;
+    this.unreadable = names && !this.#unmerged.isUnreadable ? undefined : this.#client.offline;
     this.isLoaded = true;
     this.isComplete = !hasDeferred;
     this.#changed();

@@ -8,6 +8,8 @@ import type { Unmerged } from "../document/unmerged.ts";
 import type { ObjectStore } from "../storage/backend.ts";
 
 export class UnmergedEdits {
+  /** Whether the last read of the store has failed. */
+  isUnreadable = false;
   readonly #client: ClientInternals;
   /** By id. It includes those of other tabs and earlier visits. */
   #stored = new Map<string, Unmerged>();
@@ -27,10 +29,16 @@ export class UnmergedEdits {
     });
   }
 
-  /** `databases` are those that exist. Rejects if storage fails. */
+  /** `databases` are those that exist. It never rejects, because the other documents must still be sent. */
   async refresh(databases: readonly string[]): Promise<void> {
-    if (databases.includes(unmergedDatabase(this.#client.storage!))) await this.#read();
-    else this.#stored.clear();
+    const exists = databases.includes(unmergedDatabase(this.#client.storage!));
+    if (!exists) this.#stored.clear();
+    this.isUnreadable =
+      exists &&
+      (await this.#read().then(
+        () => false,
+        () => true,
+      ));
   }
 
   /** Errors: storage. */
@@ -47,7 +55,9 @@ export class UnmergedEdits {
       const [ids, values] = await Promise.all([unmerged.getAllKeys<string>(), unmerged.getAll<Unmerged>()]);
       return ids.map((id, index) => {
         const known = this.#stored.get(id);
-        return [id, known && equalFlat(known.update, values[index]!.update) ? known : values[index]!];
+        const value = values[index];
+        if (!value?.update) throw new Error(`the unmerged edits of ${id} are damaged`);
+        return [id, known && equalFlat(known.update, value.update) ? known : value];
       });
     };
     const entries = await storage.visit(unmergedDatabase(storage), UNMERGED_SCHEMA, read, ({ length }) => !length);

@@ -263,6 +263,22 @@ describe("a silent Y.Doc", () => {
     expect(await storedText(peer)).toBe("earlier");
   });
 
+  it("[WEB311] whose stored edits are damaged is reported, and keeps no other document from being sent", async () => {
+    const peer = await startPeer();
+    const offline = randomUUID();
+    const before = startClient({ peers: [], offline });
+    const note = before.open("note");
+    type(note, "unsent");
+    await until(() => note.state.storage === "ready");
+    before.close();
+    await before.storage.visit(unmergedDatabase(before.storage), UNMERGED_SCHEMA, ({ unmerged }) =>
+      unmerged.put(null, "1"),
+    );
+    const box = outbox(startClient({ peers: [peer.url], offline }));
+    await expect(box.saved()).rejects.toMatchObject({ code: "storage" });
+    await expect.poll(() => storedText(peer)).toBe("unsent");
+  });
+
   it("[WEB311] leaves nothing in the outbox if it is closed without a later edit", async () => {
     const peer = await startPeer();
     const client = startClient({ peers: [peer.url], offline: randomUUID() });
