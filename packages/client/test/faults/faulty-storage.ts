@@ -9,6 +9,7 @@ export const FAULTS = ["fail", "full", "hang", "mute", "kill before", "kill afte
 export class FaultyStorage {
   /** The value of the option `storage`. */
   readonly backEnd;
+  hasHung = false;
   readonly #page;
   readonly #connections = new Set();
   /** The faults of the next calls. An empty entry lets a call pass. */
@@ -22,6 +23,8 @@ export class FaultyStorage {
       open: (...values) => this.#open(real, ...values),
       list: (...values) => this.#call({}, (check) => (check(), real.list(...values))),
       delete: (...values) => this.#call({}, (check) => (check(), real.delete(...values))),
+      // The pages share a store, but only one that has closed calls `idle()`.
+      noteLoss: (loss) => page.isEnded && real.noteLoss?.(loss),
       openChannel: (name, receive) => {
         const channel = real.openChannel(name, (message) => page.status === "running" && receive?.(message));
         return { post: (message) => page.status === "killed" || channel.post(message), close: () => channel.close() };
@@ -95,6 +98,7 @@ export class FaultyStorage {
     const page = this.#page;
     const fault = this.#plan.shift();
     if (fault) page.log(`storage: ${fault}`);
+    this.hasHung ||= fault === "hang" || fault === "mute";
     if (fault === "kill before") page.kill();
     if (fault === "hang") connection.hangs = true;
     if (page.status === "killed" || connection.hangs) return never();

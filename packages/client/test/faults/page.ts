@@ -1,9 +1,11 @@
 /** A tab, or one run of a native application. It uses the client as an application does, and tells the ledger. */
+import { checkSaved } from "./claims.ts";
 import { FaultyStorage } from "./faulty-storage.ts";
 import { Runtime } from "./runtime.ts";
 
 export class Page {
   readonly user;
+  readonly release;
   readonly runtime;
   readonly storage;
   readonly client;
@@ -12,7 +14,7 @@ export class Page {
   /** The open collection and its condition. */
   orders;
   where;
-  /** Whether its user has begun to log out, and whether the page has heard of that. */
+  /** Whether it has closed its client or its user has begun to log out, and whether it has heard of a logout. */
   isEnded = false;
   hasLoggedOut = false;
   readonly #id;
@@ -24,6 +26,7 @@ export class Page {
     this.#device = device;
     this.#id = id;
     this.user = user;
+    this.release = release;
     this.runtime = new Runtime(device.clock, device.store.globals, release);
     const { yarrow } = this.runtime;
     this.storage = new FaultyStorage(device.store.backEndOf(yarrow), this);
@@ -83,8 +86,10 @@ export class Page {
   }
 
   type(name): void {
-    const text = this.open(name).doc.getText("body");
-    text.insert(0, `${this.#add("document", name).word} `);
+    const note = this.open(name);
+    const change = this.#add("document", name);
+    note.doc.getText("body").insert(0, `${change.word} `);
+    checkSaved(this.#device, this, note, change);
   }
 
   patch(name, fields): void {

@@ -1,12 +1,14 @@
 /** What the users, the storage and the network do to a device in a random run. */
 import { Random } from "@yarrow/core/test/faults/random.ts";
 import { PREVIOUS_RELEASE } from "../previous-release.ts";
+import { ACCIDENTS } from "./accidents.ts";
 import { SHELVES, USERS } from "./device.ts";
 import { FAULTS } from "./faulty-storage.ts";
 
 const STEPS = 80;
 const PAGES_MAX = 3;
 const AGING_SEED_OFFSET = 1_000_000;
+const ACCIDENT_SEED_OFFSET = 2_000_000;
 const DAY_MS = 86_400_000;
 /** Ticks and their length. Without a pause, the next step meets calls that are under way. The last outlasts a deadline. */
 const PAUSES = [[0], [0], [1, 10], [2, 10], [4, 50], [8, 50], [4, 250], [8, 250], [12, 1_000]];
@@ -53,6 +55,7 @@ const AGING_KINDS = [
 export async function runSteps(device, seed) {
   const choices = new Random(seed);
   const aging = new Random(seed + AGING_SEED_OFFSET);
+  const accidents = new Random(seed + ACCIDENT_SEED_OFFSET);
   for (let step = 0; step < STEPS; step++) {
     // What a step draws may depend on timing, and must not affect the later ones.
     const random = choices.fork();
@@ -63,6 +66,11 @@ export async function runSteps(device, seed) {
     for (const [chance, age] of AGING_KINDS) {
       const own = aging.fork();
       if (own.chance(chance) && page.status === "running") await age({ device, page, random: own });
+    }
+    for (const [chance, happen] of ACCIDENTS) {
+      const own = accidents.fork();
+      if (own.chance(chance) && page.status === "running" && page.release === "current")
+        await happen({ device, page, random: own });
     }
     if (page.status === "running") await perform({ device, page, random });
     const [ticks, ms] = choices.pick(PAUSES);
