@@ -10,9 +10,9 @@ import type {
   Rename,
 } from "./base/api.ts";
 import { Emitter, assertRuntime, clientClosed, clientError, stateError } from "./base/store.ts";
-import { LiveList } from "./list.ts";
 import { Peers } from "./net/peers.ts";
 import { Tokens } from "./net/token.ts";
+import { LiveList } from "./list.ts";
 import type { Backend } from "./storage/backend.ts";
 import { Forgotten } from "./storage/forgotten.ts";
 import { browserStorage } from "./storage/indexed-db.ts";

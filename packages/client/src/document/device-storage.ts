@@ -39,7 +39,6 @@ interface Owner {
   readonly hasEnded: boolean;
   start(): void;
   end(): void;
-  storageFailed(cause: unknown): void;
   publish(changes: Partial<DocumentState>): void;
   emit(event: string, detail: unknown): void;
 }
@@ -57,8 +56,6 @@ export class DeviceStorage {
   #copy: OfflineCopy | undefined;
   #hasCopyId: boolean;
   #mustRemember = false;
-  /** Whether the application learns in time that edits are not stored: from the state before the close, or from `idle()`. */
-  #isLossReported = false;
 
   constructor(document: Owner, storage: UserStorage, forgotten: Forgotten, displacedId: string | undefined) {
     this.#document = document;
@@ -98,7 +95,6 @@ export class DeviceStorage {
   }
 
   close(): void {
-    this.#isLossReported = this.#document.state.storage === "failed";
     this.#remember();
     this.#copy?.close();
     if (this.#copy && !isInTransaction(this.#document.doc)) return;
@@ -131,14 +127,7 @@ export class DeviceStorage {
       document.start();
       document.publish({ storage, storageError, loaded: document.state.loaded || document.doc.store.clients.size > 0 });
     };
-    this.#copy = new OfflineCopy(this.#storage, document.name, {
-      doc: document.doc,
-      acknowledgements: document.acknowledgements,
-      hidden: document.hidden,
-      ownClients: document.ownClients,
-      exchange: document.exchange,
-      isDisplaced: document.isDisplaced,
-      mustKeep: () => document.hasEdits,
+    this.#copy = new OfflineCopy(this.#storage, document, {
       identify: (current) => this.#identify(current),
       ready: (others) => {
         this.#copy!.save();
@@ -152,14 +141,10 @@ export class DeviceStorage {
       },
       failed: (cause) => {
         this.#copy = undefined;
+        // It is too late for the state to warn the user.
+        if (document.hasEnded && document.state.storage !== "failed")
+          this.#storage.noteLoss(cause, () => document.hasEdits, document);
         settle("failed", document.state.storageError ?? storageFailed(cause));
-      },
-      failedAfterClose: (cause, hasContent) => {
-        // Otherwise another copy has taken over.
-        if (!document.hasEnded) return;
-        if (hasContent && !this.#isLossReported) this.#storage.noteLoss(cause, () => document.hasEdits, document);
-        this.#isLossReported ||= hasContent;
-        document.storageFailed(cause);
       },
     });
   }

@@ -12,27 +12,28 @@
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
 import type { ClientDocument, ClientError, DocumentState, SavedOptions } from "../base/api.ts";
-import { Store, clientError, silenceError, stateError, storageFailed } from "../base/store.ts";
+import { Store, clientError, silenceError, stateError } from "../base/store.ts";
 import type { Peers } from "../net/peers.ts";
 import type { Token, Tokens } from "../net/token.ts";
 import type { Forgotten } from "../storage/forgotten.ts";
 import type { UserStorage } from "../storage/user-storage.ts";
 import { STORAGE_TICKS, TICK_MS } from "../wire/limits.ts";
+// As in `index.ts`, this order makes the bundle compress better.
+import { waitUntilSaved } from "./saved.ts";
+import { OwnClients } from "./own-clients.ts";
 import { ProviderDriver } from "./provider-driver.ts";
 import type { ConnectionState } from "./provider-driver.ts";
 import { Acknowledgements } from "./acknowledgements.ts";
 import { DeviceStorage } from "./device-storage.ts";
 import { isInTransaction, listen, setGuarded } from "./guard.ts";
-import { HiddenContent } from "./hidden.ts";
 import { catchUpLexical } from "./lexical.ts";
-import { OwnClients } from "./own-clients.ts";
 import { PeerExchange } from "./peer-exchange.ts";
 import { followPage } from "./presence.ts";
 import type { Range } from "./ranges.ts";
-import { waitUntilSaved } from "./saved.ts";
 import { Subdocuments, keepOwnClientId, tellParent } from "./subdocuments.ts";
 import { joinTabs } from "./tabs.ts";
 import type { TabSync } from "./tabs.ts";
+import { HiddenContent } from "./hidden.ts";
 
 /** What a document needs of its client. */
 interface Owner {
@@ -211,15 +212,6 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
     this.driver.handle({ type: "online" });
   }
 
-  /** Takes content from a collection. `saved` is the part that came from a peer, which must check it before it answers. */
-  adopt(update: Uint8Array, saved?: Uint8Array): void {
-    if (saved) this.acknowledgements.addUpdate(saved);
-    this.merge(update, this.provider);
-    this.#storage?.acknowledged();
-    this.publish({ loaded: true });
-    if (saved) this.driver.handle({ type: "restart" });
-  }
-
   /** Goes on in place of a silent document, with the content that its Y.Doc has reported. */
   succeed(silent: OpenDocument): void {
     if (this.#storage) this.#storage.earlierId = silent.id;
@@ -331,15 +323,11 @@ export class OpenDocument extends Store<DocumentState> implements ClientDocument
     this.driver.handle({ type: "start" });
   }
 
-  /** A peer has sent a sync message, or the incarnation. */
+  /** A peer has sent a sync message or the incarnation, or a collection has passed on a peer's content. */
   heard(): void {
     this.#storage?.acknowledged();
     this.#pauseIfDue();
     this.publish();
-  }
-
-  storageFailed(cause: unknown): void {
-    this.publish({ storage: "failed", storageError: this.state.storageError ?? storageFailed(cause) });
   }
 
   publish(changes: Partial<DocumentState> = {}): void {

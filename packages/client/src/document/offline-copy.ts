@@ -41,16 +41,19 @@ interface CopyOwner extends CopyContent {
   readonly exchange: { storedOriginals: Uint8Array[] | undefined };
   /** The copy never becomes the current one. */
   readonly isDisplaced: boolean;
-  /** Whether the Y.Doc must be stored even if the copy is closed before it has loaded. */
-  mustKeep(): boolean;
+  readonly name: string;
+  /** The Y.Doc is then stored even if the copy is closed before it has loaded. */
+  readonly hasEdits: boolean;
+  readonly hasEnded: boolean;
+}
+
+interface CopyHandlers {
   /** Returns the id of the copy to load. It receives that of the current copy, if there is one. */
   identify(current: string | undefined): string;
   /** The copy is loaded, and has the Y.Doc's content. `others` are the ids of the other copies under the name. */
   ready(others: readonly string[]): void;
-  /** The copy does nothing more. */
+  /** The copy does nothing more. Once the owner has ended, each of the last writes that fails is reported. */
   failed(cause: unknown): void;
-  /** A write has failed that began before the copy was closed. `hasContent`: it was to add to the stored content. */
-  failedAfterClose(cause: unknown, hasContent: boolean): void;
 }
 
 interface Stores {
@@ -86,6 +89,7 @@ export function newCopyId(): string {
 export class OfflineCopy {
   readonly #name: string;
   readonly #owner: CopyOwner;
+  readonly #handlers: CopyHandlers;
   readonly #storage: UserStorage;
   readonly #connection: Connection<keyof Stores>;
   /** Empty until the rows have been read. */
@@ -97,12 +101,13 @@ export class OfflineCopy {
   #hasAcknowledgements = false;
   #incarnation = -1;
 
-  constructor(storage: UserStorage, name: string, owner: CopyOwner) {
-    this.#name = storage.namespace + name;
+  constructor(storage: UserStorage, owner: CopyOwner, handlers: CopyHandlers) {
+    this.#name = storage.namespace + owner.name;
     this.#owner = owner;
+    this.#handlers = handlers;
     this.#storage = storage;
     this.#connection = storage.connect(this.#name, SCHEMA, this.#fail, () => !this.#isAbandoned());
-    this.#load().catch((cause: unknown) => this.#fail(cause, true));
+    this.#load().catch(this.#fail);
   }
 
   /** Stores what peers have acknowledged, so that a page that loads offline knows whether it has unsaved edits. */
@@ -138,25 +143,24 @@ export class OfflineCopy {
     this.#connection.close();
   }
 
-  readonly #fail = (cause: unknown = "the connection was lost", hasContent = false): void => {
-    if (!this.#isClosed) {
-      this.close();
-      this.#owner.failed(cause);
-    } else if ((cause as ClientError)?.code !== "closed" && !this.#storage.isLoggedOut) {
-      this.#owner.failedAfterClose(cause, hasContent);
-    }
+  readonly #fail = (cause: unknown = "the connection was lost"): void => {
+    const isWanted = (cause as ClientError)?.code !== "closed" && !this.#storage.isLoggedOut;
+    // While the owner goes on, another copy takes over from a closed one.
+    if (this.#isClosed && !(this.#owner.hasEnded && isWanted)) return;
+    this.close();
+    this.#handlers.failed(cause);
   };
 
   #isAbandoned(): boolean {
-    return this.#isClosed && !this.#owner.mustKeep();
+    return this.#isClosed && !this.#owner.hasEdits;
   }
 
   /** Runs a transaction. Any error ends the copy. */
-  #write(task: Task<keyof Stores, unknown>, hasContent?: boolean): void {
+  #write(task: Task<keyof Stores, unknown>): void {
     // Content that a peer has need not wait for the disk.
     this.#connection
       .transact(STORES, this.#owner.acknowledgements.isSaved ? "relaxed" : "default", task)
-      .catch((cause: unknown) => this.#fail(cause, hasContent));
+      .catch(this.#fail);
   }
 
   /** Invariant 3. A tab that has no acknowledgements must not overwrite those of another tab. */
@@ -207,7 +211,7 @@ export class OfflineCopy {
       if ((await current) === id) return;
       // Another tab has displaced this copy, and may have removed the rows on which this edit depends.
       this.#write((stores) => this.#compact(stores).then(() => stores.custom.put(id, CURRENT)));
-    }, true);
+    });
   };
 
   async #load(): Promise<void> {
@@ -217,7 +221,7 @@ export class OfflineCopy {
     const others = await this.#connection.transact(STORES, "default", async (stores) => {
       const { rows, current } = await readRows(stores);
       if (this.#isAbandoned()) return [];
-      const id = (this.#id = owner.identify(current));
+      const id = (this.#id = this.#handlers.identify(current));
       const own = rows.filter((row) => row.id === id);
       this.#rowCount = Math.min(own.length, COMPACT_ROWS - 1);
       if (own.length === rows.length) this.#lastKey = rows.at(-1)?.key ?? 0;
@@ -237,7 +241,7 @@ export class OfflineCopy {
       owner.exchange.storedOriginals ??= await stores.custom.get(id + ORIGINALS);
       return [...new Set(rows.map((row) => row.id))].filter((other) => other !== id);
     });
-    if (!this.#isClosed) owner.ready(others);
+    if (!this.#isClosed) this.#handlers.ready(others);
   }
 }
 
@@ -278,7 +282,7 @@ export function unsettledCopies(storage: UserStorage): Promise<string[]> {
 
 /** Whether a name's copies are probably saved. Only reading them can prove it. */
 export function seemsSaved(storage: UserStorage | undefined, name: string): boolean {
-  return !!storage?.seemsSettled?.(storage.namespace + name);
+  return !!storage?.traits.seemsSettled?.(storage.namespace + name);
 }
 
 export interface Inspection {

@@ -179,11 +179,12 @@ export class PeerExchange {
 
   #receiveRights(decoder: decoding.Decoder): void {
     // Only the first release rejects unknown messages, and it announces no rights.
-    this.#lenientSocket = this.#document.provider.ws;
-    this.#document.provider.ws?.send(Uint8Array.of(MESSAGE_CONFLICTS));
-    this.#document.provider.ws?.send(Uint8Array.of(MESSAGE_REFUSAL));
-    this.#document.provider.ws?.send(Uint8Array.of(MESSAGE_REFUSAL, SETTLES_INVISIBLE));
-    if (this.isKnownToPeers) this.#document.provider.ws?.send(Uint8Array.of(MESSAGE_SYNCED_BEFORE));
+    const { ws } = this.#document.provider;
+    this.#lenientSocket = ws;
+    ws?.send(Uint8Array.of(MESSAGE_CONFLICTS));
+    ws?.send(Uint8Array.of(MESSAGE_REFUSAL));
+    ws?.send(Uint8Array.of(MESSAGE_REFUSAL, SETTLES_INVISIBLE));
+    if (this.isKnownToPeers) ws?.send(Uint8Array.of(MESSAGE_SYNCED_BEFORE));
     this.#document.driver.offerTokens();
     const readOnly = decoding.readVarUint(decoder) === AUTH_DENIED;
     const { state, provider, acknowledgements } = this.#document;

@@ -3,6 +3,7 @@
  * shows what others write, and deletes that with the next key. Its later edits must therefore never be merged.
  */
 import * as Y from "yjs";
+import { storageFailed } from "../base/store.ts";
 import { privateDatabase } from "../storage/user-storage.ts";
 import type { UserStorage } from "../storage/user-storage.ts";
 import { TICK_MS } from "../wire/limits.ts";
@@ -45,7 +46,7 @@ export function keepUnmerged(document: OpenDocument, client: ClientInternals): v
         isQueued = false;
         kept = undefined;
         if (client.isClosed && document.state.storage !== "failed") storage.noteLoss(cause, () => unmerged.has(id));
-        document.storageFailed(cause);
+        document.publish({ storage: "failed", storageError: document.state.storageError ?? storageFailed(cause) });
       });
   };
   const check = (): void => {

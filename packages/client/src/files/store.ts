@@ -113,7 +113,7 @@ export class FileStore {
     this.#forgotten = forgotten;
     this.name = privateDatabase(storage.namespace, "files");
     this.#connection = storage.connect(this.name, SCHEMA, lost);
-    this.#hasBlobs = storage.hasBlobs;
+    this.#hasBlobs = storage.traits.hasBlobs;
   }
 
   listUnsent(): Promise<UnsentFile[]> {

@@ -346,7 +346,7 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
     const entry: Entry = { file: { ...file, type: blob.type }, isStored: false, sent: 0 };
     this.entries.set(file.id, entry);
     const held = [...this.entries.values()].reduce((sum, other) => sum + (other.blob ? other.file.bytes : 0), 0);
-    const spareBytesMax = this.#client.storage?.hasBlobs === false ? SPARE_NATIVE_BYTES_MAX : SPARE_BYTES_MAX;
+    const spareBytesMax = this.#client.storage?.traits.hasBlobs === false ? SPARE_NATIVE_BYTES_MAX : SPARE_BYTES_MAX;
     const isSpare = held + blob.size <= spareBytesMax;
     entry.blob = isSpare ? detach(blob) : Promise.resolve(blob);
     this.#tabs?.post([file.id, "stored", "soon"]);

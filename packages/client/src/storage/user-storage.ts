@@ -34,11 +34,10 @@ export function copiesAmong({ namespace }: UserStorage, databases: readonly stri
 /** The names that its methods take and return start with the namespace. */
 export class UserStorage {
   declare readonly namespace: string;
-  declare readonly hasBlobs: boolean;
-  declare readonly verifiesValues: boolean;
+  /** What the back end can do. */
+  declare readonly traits: Pick<Backend, "hasBlobs" | "verifiesValues" | "seemsSettled">;
   /** A channel to the other clients that share the store, such as the user's other tabs. */
   declare readonly openChannel: Backend["openChannel"];
-  declare readonly seemsSettled: Backend["seemsSettled"];
   readonly #backend: Backend;
   readonly #scheduler: Scheduler;
   /** A logout after this time ends the client. */
@@ -46,10 +45,8 @@ export class UserStorage {
 
   constructor(backend: Backend, user: string) {
     this.namespace = namespaceOf(user);
-    this.hasBlobs = backend.hasBlobs;
-    this.verifiesValues = backend.verifiesValues;
+    this.traits = backend;
     this.openChannel = (name, receive) => backend.openChannel(name, receive);
-    this.seemsSettled = backend.seemsSettled;
     this.#backend = backend;
     schedulers.set(backend, (this.#scheduler = schedulers.get(backend) ?? new Scheduler()));
     this.#since = Math.max(this.#lastLogout(), Date.now() - 1);

@@ -24,7 +24,7 @@ import type { SenderContext } from "../sender/answers.ts";
 import { covers, load, mergeStates, writersOf } from "../updates.ts";
 import { valueOf } from "../values.ts";
 import type { DocumentBridge } from "./documents.ts";
-import { sharesWriter } from "./documents.ts";
+import { adopt, sharesWriter } from "./documents.ts";
 
 export class Discards {
   readonly #context: SenderContext;
@@ -65,7 +65,7 @@ export class Discards {
     for (const document of this.#bridge.documentsOf(name)) {
       if (!(await this.#isOnlyInCopy(document, base)) || document.hasEnded || document.exchange.isKnownToPeers)
         continue;
-      document.adopt(base);
+      adopt(document, base);
       endDraft(document, base);
       await document.released;
     }

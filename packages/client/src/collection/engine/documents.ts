@@ -117,7 +117,7 @@ export class DocumentBridge {
       const creates = !clients.size && !writersOf(base).length;
       // It could never apply the patch if the creation were discarded, and no peer would take its state then.
       if (!creates && creator !== undefined && !clients.has(creator)) continue;
-      if (update && (creates || sharesWriter(document, base))) document.adopt(update);
+      if (update && (creates || sharesWriter(document, base))) adopt(document, update);
     }
   }
 
@@ -251,13 +251,22 @@ export class DocumentBridge {
     const row = this.#context.rows.get(name);
     const fromPeers = row?.state && isSameDocument(row, snapshot) ? row : undefined;
     const isMerge = doc.store.clients.size > 0 || state !== row?.state || row.parts;
-    if (!isMerge || !hidesContent([own, state])) return document.adopt(state, fromPeers?.state);
+    if (!isMerge || !hidesContent([own, state])) return adopt(document, state, fromPeers?.state);
     // Invariant 3. A document without content starts from the latest state of a peer instead.
     const latest = fromPeers?.parts?.at(-1) ?? fromPeers?.state;
-    if (!doc.store.clients.size) document.adopt(latest ?? state, latest);
+    if (!doc.store.clients.size) adopt(document, latest ?? state, latest);
   }
 }
 
 export function sharesWriter({ doc }: OpenDocument, state: Uint8Array | undefined): boolean {
   return !!state && identifying(writersOf(state).filter((client) => doc.store.clients.has(client))).length > 0;
+}
+
+/** Gives a document content. `saved` is the part that came from a peer, which must check it before it answers. */
+export function adopt(document: OpenDocument, update: Uint8Array, saved?: Uint8Array): void {
+  if (saved) document.acknowledgements.addUpdate(saved);
+  document.merge(update, document.provider);
+  document.heard();
+  document.publish({ loaded: true });
+  if (saved) document.driver.handle({ type: "restart" });
 }

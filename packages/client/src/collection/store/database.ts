@@ -30,7 +30,7 @@ export class RecordDatabase {
   constructor(storage: UserStorage, owner: DatabaseOwner) {
     this.name = privateDatabase(storage.namespace, "records");
     this.connection = storage.connect(this.name, SCHEMA, () => owner.lost());
-    this.verifiesValues = storage.verifiesValues;
+    this.verifiesValues = storage.traits.verifiesValues;
     this.#owner = owner;
   }
 
