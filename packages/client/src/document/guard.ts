@@ -10,6 +10,7 @@ import type * as Y from "yjs";
 
 type DocEvent = Parameters<Y.Doc["emit"]>[0];
 type Listener = (...details: never[]) => unknown;
+type Listeners = Map<DocEvent, Set<(...details: unknown[]) => void>>;
 
 interface Guard {
   readonly holders: Set<object>;
@@ -61,11 +62,12 @@ function isKnown(doc: Y.Doc): boolean {
 }
 
 function addGuard(doc: Y.Doc): Guard {
+  // oxlint-disable-next-line typescript/unbound-method -- they are called with the Y.Doc, and put back on it
   const original = { emit: doc.emit, destroy: doc.destroy };
   const guarded: typeof original = {
     emit(event, details) {
       if (!SILENCING_EVENTS.has(event)) return original.emit.call(doc, event, details);
-      for (const listener of [...(doc._observers.get(event) ?? [])]) {
+      for (const listener of [...((doc._observers as Listeners).get(event) ?? [])]) {
         try {
           listener(...details);
         } catch (error) {
@@ -76,10 +78,10 @@ function addGuard(doc: Y.Doc): Guard {
       }
     },
     destroy() {
-      const before = doc._observers;
+      const before = doc._observers as Listeners;
       original.destroy.call(doc);
       for (const [event, listeners] of before)
-        for (const listener of listeners) if (ownListeners.has(listener)) doc.on(event as DocEvent, listener);
+        for (const listener of listeners) if (ownListeners.has(listener)) doc.on(event, listener);
     },
   };
   Object.assign(doc, guarded);
@@ -98,5 +100,6 @@ function addGuard(doc: Y.Doc): Guard {
 /** Deno and Bun have `reportError` too, but it makes their process fail. */
 function report(error: unknown): void {
   if (globalThis.location && "reportError" in globalThis) reportError(error);
+  // oxlint-disable-next-line no-console -- the client has no log of its own
   else console.error(error);
 }

@@ -62,7 +62,7 @@ describe("a listener that throws", () => {
     const logged = catchReports();
     const peer = await startPeer();
     const doc = new Y.Doc();
-    const later = vi.fn();
+    const later = vi.fn<() => void>();
     doc.on(event, fail);
     doc.on(event, later);
     const ann = startClient({ peers: [peer.url] }).open("note", { doc });
@@ -131,7 +131,7 @@ describe("a listener that throws", () => {
   });
 
   it("[WEB310] is not guarded in a Yjs with other internals", () => {
-    const doc = { on: vi.fn() };
+    const doc = { on: vi.fn<() => void>() };
     setGuarded(doc, {}, true);
     listen(doc, "update", fail);
     expect(Object.keys(doc)).toEqual(["on"]);
@@ -148,7 +148,7 @@ describe("a destroyed Y.Doc", () => {
     const client = startClient(options);
     const [first, second, box] = [client.open("note"), client.open("note"), outbox(client)];
     await until(() => first.state.connection === "connected" && box.state.saved);
-    const removed = vi.fn();
+    const removed = vi.fn<() => void>();
     first.doc.on("update", removed);
     first.doc.destroy();
     first.close();
@@ -286,7 +286,8 @@ describe("a silent Y.Doc", () => {
     silence(note);
     await until(() => box.state.items.some(({ error }) => error));
     note.close();
-    await until(() => box.state.saved);
+    await expect.poll(() => box.state).toMatchObject({ saved: true, items: [] });
+    expect(await storedTexts(client)).toEqual([]);
   });
 
   it("[WEB311] is found if it was silent before it was opened", async () => {
