@@ -97,34 +97,17 @@ export function restoreBlocks(
   remembered?: Remembered,
 ): RestoredBlocks | undefined {
   const [blockIds, older] = [decodeIdSet(ids.blocks), decodeIdSet(ids.inside)];
-  const { resolved = NONE, local, deletions: known } = remembered ?? {};
+  const { resolved = NONE, deletions: known } = remembered ?? {};
   const doc = loadDoc([...earlier, ...later.map(withoutDeletions)], new Uint8Array(), { gc: false });
   const blocks = rangesOf(blockIds).flatMap((range) => [...itemsIn(doc, range)]);
   const items = descendantsOf(blocks);
   const inside = idSetOf(items);
   const live = idSetOf(items.filter(({ deleted }) => !deleted));
   const countable = idSetOf(items.filter((item) => item.countable && item.parentSub === null));
-  const [unaware, aware]: [IdSet[], IdSet[]] = [[], []];
-  const lacking = [known?.lacking ?? NONE];
-  let removed: IdSet | undefined;
-  for (const update of later) {
-    const { structs, ds } = Y.decodeUpdate(update);
-    // Until the write, every deletion in the blocks was new, and so is in the log.
-    if (aware.length > 0 && (known === undefined || local?.has(update) !== true)) lacking.push(idSetOf(structs));
-    if (ds.clients.size === 0) continue;
-    // An editor that has received the write lists everything in the blocks as deleted, but then sends none of it.
-    const isAware = blocks.some(({ id }) => Y.isDeleted(ds, id));
-    if (isAware) {
-      aware.push(ds);
-      removed ??= intersection(intersection(ds, live), countable);
-      unaware.push(intersection(ds, idSetOf(structs.filter((struct) => struct instanceof Y.Item))));
-    } else unaware.push(removed === undefined ? ds : withoutEcho(ds, removed));
-  }
-  if (aware.length === 0) return undefined;
-  const byAuthors = idSetOf([...unaware, known?.withTyping ?? NONE].flatMap(rangesOf));
+  const logged = readDeletions(later, blocks, intersection(live, countable), remembered);
+  if (logged === undefined) return undefined;
+  const { byAuthors, byAware, bare } = logged;
   const added = difference(live, union(older, resolved, byAuthors));
-  const byAware = idSetOf(aware.flatMap(rangesOf));
-  const bare = idSetOf(lacking.flatMap(rangesOf));
   // An element can be deleted only together with its content, which is in other words.
   const deletedAlone = difference(known?.alone ?? NONE, idSetOf(items.filter((item) => typeIn(item) !== undefined)));
   const roleOf = (id: Y.ID): Role | undefined => {
@@ -154,16 +137,47 @@ export function restoreBlocks(
       return new DeletedContext(shown, old).isIn(update) ? undefined : { update, stateVector };
     },
     toKeep() {
-      const sequences = items
-        .concat(blocks)
-        .flatMap((item) => typeIn(item) ?? [])
-        .map((type) => unitsOf(type));
+      const types = [...blocks, ...items].flatMap((item) => typeIn(item) ?? []);
+      const sequences = types.map((type) => unitsOf(type));
       const { joined } = judgeWords(sequences, ({ id }) => roleOf(id));
       doc.transact((transaction) => new DeletedContext(current(), old).removeFrom(transaction, blocks, added));
       applyLocally(doc, [deletionOf(difference(joined, added))]);
       return Y.encodeStateAsUpdate(doc);
     },
   };
+}
+
+/**
+ * What the authors of late edits have deleted, and what the write and those who have received it list as deleted. `bare`
+ * is the content that may have arrived without its author's deletions. Undefined if no update deletes a block.
+ */
+function readDeletions(
+  later: readonly Uint8Array[],
+  blocks: readonly Y.Item[],
+  units: IdSet,
+  remembered: Remembered | undefined,
+): Record<"byAuthors" | "byAware" | "bare", IdSet> | undefined {
+  const known = remembered?.deletions;
+  const unaware = [known?.withTyping ?? NONE];
+  const lacking = [known?.lacking ?? NONE];
+  const aware: IdSet[] = [];
+  let removed: IdSet | undefined;
+  for (const update of later) {
+    const { structs, ds } = Y.decodeUpdate(update);
+    // Until the write, every deletion in the blocks was new, and so is in the log.
+    const isObserved = aware.length === 0 || (known !== undefined && remembered!.local.has(update));
+    if (!isObserved) lacking.push(idSetOf(structs));
+    if (ds.clients.size === 0) continue;
+    // An editor that has received the write lists everything in the blocks as deleted, but then sends none of it.
+    const isAware = blocks.some(({ id }) => Y.isDeleted(ds, id));
+    if (isAware) {
+      aware.push(ds);
+      removed ??= intersection(ds, units);
+      unaware.push(intersection(ds, idSetOf(structs.filter((struct) => struct instanceof Y.Item))));
+    } else unaware.push(removed === undefined ? ds : withoutEcho(ds, removed));
+  }
+  const all = (sets: readonly IdSet[]): IdSet => idSetOf(sets.flatMap(rangesOf));
+  return aware.length === 0 ? undefined : { byAuthors: all(unaware), byAware: all(aware), bare: all(lacking) };
 }
 
 /**

@@ -21,5 +21,10 @@ it.each(SEEDS)(
     };
     const replay = `TEST_SEEDS=${seed} vitest run packages/core/test/faults/corrections.test.ts`;
     await expect(run.verify(steps, replay)).resolves.toBeUndefined();
+    // Whole new words are merged from any site, and an editor's corrections at the site of the write.
+    const isMerged = ({ change, way, edits, isAtHome }) =>
+      ["move", "restyle", "wrap"].includes(change) &&
+      (edits.every(({ old }) => old === "") || (isAtHome && way !== "a write"));
+    expect([...run.ledger.pages.values()].filter((page) => isMerged(page) && page.isRestored)).toEqual([]);
   },
 );

@@ -69,7 +69,7 @@ const WAYS = {
 export async function correctWords({ sites, peer, name: parent, random, ledger }) {
   const name = `${parent}/corrected-${ledger.pages.size}`;
   const [change, way] = [CHANGES, WAYS].map((choices) => random.pick(Object.keys(choices)));
-  const written = new Set();
+  const written = new Set<string>();
   // No part of a word, and no two words together, make another one.
   const newWord = () => [...written.add(`k${written.size}z`)].at(-1);
   const [last, ...others] = Array.from({ length: PARAGRAPHS }, () => Array.from({ length: WORDS }, newWord));
@@ -99,13 +99,14 @@ export async function correctWords({ sites, peer, name: parent, random, ledger }
       isAdded ? { at: at + old.length, old: "", fresh: ` ${word}`, word } : { at, old, fresh: word, word },
     );
   }
+  page.isAtHome = far === peer;
   const restores = random.chance(0.5);
   return async () => {
     await CHANGES[change](peer, page);
     const isRenamed = (await far.show(name)).state !== "alive";
     await WAYS[way](far, { ...page, name: page.names[Number(isRenamed)], base: farBase }, user, page.edits);
     page.isDone = true;
-    if (restores && far === peer) await restoreAll(peer, page);
+    if (restores && page.isAtHome) await restoreAll(peer, page);
   };
 }
 
@@ -149,7 +150,7 @@ async function restoreAll(peer, page) {
 
 async function wrongWords(peer, page) {
   const { names, change, way, written, edits, isDone, isRestored } = page;
-  const [shown, listed] = [[], []];
+  const [shown, listed]: string[][] = [[], []];
   for (const name of names) {
     const { state, roots } = (await peer.show(name)) ?? {};
     if (state === "alive") shown.push(...(roots.default?.value.split(/<[^>]*>|\s/).filter(Boolean) ?? []));

@@ -48,22 +48,9 @@ export function removedObjectsIn(rows: readonly Row[], schema: string | undefine
           const own = items.filter((item) => item.id.client === holder.id.client || isInserted(item));
           return [...entries, ...own].filter(isHidden);
         }
-        const own = items.some(isInserted) ? childrenOf(type, holder, true) : undefined;
-        const roleOf = ({ item }: Unit): Role => {
-          if (!isHidden(item)) return "kept";
-          return arrivals.indexOf(item.id) < (replay.removalOf(item)?.index ?? 0) ? "complete" : "bare";
-        };
-        const shown = new Set(own);
-        const isJoined = joinsWord(
-          partsOf(
-            unitsOf(type, (item) => item.countable && shown.has(item)),
-            roleOf,
-          ),
-        );
-        return [
-          ...entries.flatMap(seenValueOf),
-          ...(own !== undefined && !isJoined ? own : childrenOf(type, holder, false)),
-        ];
+        const asInserted = items.some(isInserted) ? childrenOf(type, holder, true) : undefined;
+        const isSafe = asInserted !== undefined && !joinsOlder(type, new Set(asInserted), isHidden, replay);
+        return [...entries.flatMap(seenValueOf), ...(isSafe ? asInserted : childrenOf(type, holder, false))];
       };
       const childrenOf = (type: SharedType, holder: Y.Item, isOwn: boolean): Y.Item[] => {
         const items = [...itemsOf(type)];
@@ -73,12 +60,10 @@ export function removedObjectsIn(rows: readonly Row[], schema: string | undefine
         const concurrent = edits.filter(({ listed }) => !Y.isDeleted(listed, holder.id));
         const replaced = union(...concurrent.map((edit) => (isOwn ? edit.listed : edit.deleted)));
         splitAt(transaction, replaced);
-        const stays = (item: Y.Item): boolean =>
-          isHidden(item)
-            ? isOwn && isInserted(item)
-            : Y.isDeleted(replaced, item.id)
-              ? !isOwn
-              : Y.isDeleted(removed, item.id);
+        const stays = (item: Y.Item): boolean => {
+          if (isHidden(item)) return isOwn && isInserted(item);
+          return Y.isDeleted(replaced, item.id) ? !isOwn : Y.isDeleted(removed, item.id);
+        };
         return [...itemsOf(type)].filter(stays);
       };
       const shown = new Set([top!]);
@@ -87,4 +72,19 @@ export function removedObjectsIn(rows: readonly Row[], schema: string | undefine
       const isKnown = [...shown].every(({ content }) => !(content instanceof Y.ContentDeleted));
       return isKnown ? treesOf([top!], (item) => shown.has(item))[0] : undefined;
     });
+}
+
+/** The log has an author's deletions only if the edit arrived before the removal. */
+function joinsOlder(
+  type: SharedType,
+  shown: ReadonlySet<Y.Item>,
+  isHidden: (item: Y.Item) => boolean,
+  replay: Replay,
+): boolean {
+  const roleOf = ({ item }: Unit): Role => {
+    if (!isHidden(item)) return "kept";
+    return replay.arrivals.indexOf(item.id) < (replay.removalOf(item)?.index ?? 0) ? "complete" : "bare";
+  };
+  const units = unitsOf(type, (item) => item.countable && shown.has(item));
+  return joinsWord(partsOf(units, roleOf));
 }
