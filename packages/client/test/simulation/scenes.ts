@@ -319,6 +319,15 @@ export const SCENES = {
     ["patch", { list: "team" }],
     ["discard", { list: "team" }],
   ],
+  "a document is saved and deleted beside a refused draft that it lacks": [
+    ["open", { list: "all" }],
+    "mistype",
+    "openDocument",
+    ["typeUnseen", { pauseMs: 0 }],
+    "patch",
+    "officeDelete",
+    "correct",
+  ],
   "a form's photo is abandoned, and another is saved late": [
     "open",
     ["pickPhoto", { name: NAMES[1] }],

@@ -14,7 +14,8 @@
  *    has the name by then.
  * 7. While a document still has patches that another tab has discarded, only a further change makes an edit of its content.
  * 8. An unsaved creation may yet become a record of its own, so it exchanges nothing with another record of its name. It
- *    takes nothing that a document has received, and gives nothing to a saved document that lacks it.
+ *    takes nothing that a document has received, and gives nothing to a saved document that lacks it. A document that
+ *    lacks it can be saved by itself, so only a deletion takes its edits.
  */
 import * as Y from "yjs";
 import { identifying } from "../../base/record-writers.ts";
@@ -94,6 +95,7 @@ export class DocumentBridge {
   beforeWrite({ name, caller, sight }: Target, patch: object | undefined): Uint8Array | undefined {
     let seen: Uint8Array | undefined;
     for (const document of this.#openAs(name)) {
+      if (patch && this.#lacksCreation(document)) continue;
       const shown = sight === "record" ? this.#context.edits.snapshotOf(name).state : undefined;
       const own = shown && sharesWriter(document, shown) ? withoutReceived(document, shown) : undefined;
       const known = own && mergeStates([shown!, own]);
@@ -149,12 +151,15 @@ export class DocumentBridge {
     return this.#context.queue.of(name).findLast(({ base }) => base.length <= EMPTY_UPDATE.length)?.creator;
   }
 
+  /** Invariant 8. */
+  #lacksCreation({ name, doc }: OpenDocument): boolean {
+    const creator = this.#creatorOf(name);
+    return creator !== undefined && !doc.store.clients.has(creator);
+  }
+
   /** Whether the document is not the record that the lists show under its name. */
   #isOtherRecord(document: OpenDocument): boolean {
-    const creator = this.#creatorOf(document.name);
-    // Invariant 8.
-    const lacksCreation = creator !== undefined && !document.doc.store.clients.has(creator);
-    return (lacksCreation && document.exchange.isKnownToPeers) || this.#isReplaced(document);
+    return (this.#lacksCreation(document) && document.exchange.isKnownToPeers) || this.#isReplaced(document);
   }
 
   #feedOf({ name }: OpenDocument): Feed | undefined {
@@ -208,7 +213,10 @@ export class DocumentBridge {
     if (!feed) this.#unlisted.add(document);
     if (!this.#mayPass(document.name) || this.#isOtherRecord(document)) return;
     const { saved } = document.state;
-    if (feed && !saved && !this.#awaitingWithdrawal.has(document)) this.#takeFrom(document, feed);
+    const hasEdits = !saved && !this.#awaitingWithdrawal.has(document);
+    // By invariant 3, this hides none of them.
+    if (feed && hasEdits && this.#lacksCreation(document)) this.#giveTo(document);
+    if (feed && hasEdits && !this.#lacksCreation(document)) this.#takeFrom(document, feed);
     // A record's unsent edits outlive its list.
     if (feed || (saved && !this.#context.rows.scopes.cover(document.name))) this.#giveTo(document);
   }
