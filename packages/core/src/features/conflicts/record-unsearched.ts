@@ -9,8 +9,8 @@ import { difference, idSetOf, intersection, union } from "@yarrow/content/confli
 import type { IdSet } from "@yarrow/content/conflicts";
 import type { Store } from "@yarrow/replica";
 import * as Y from "yjs";
-import type { ClockRange } from "../../companions/stored-version.ts";
 import type { StateWrite } from "../../documents/writer.ts";
+import type { KeptHandOver } from "../lineage/stale-edits.ts";
 import type { Rules } from "./record.ts";
 import { recordWrite } from "./record-write.ts";
 
@@ -18,14 +18,6 @@ export interface JoinedCreation {
   readonly incarnation: number;
   /** The Yjs client ids of the joined edits. */
   readonly clients: readonly number[];
-}
-
-export interface KeptHandOver {
-  readonly incarnation: number;
-  readonly update: Uint8Array;
-  readonly user: string;
-  /** The content that the document's end had not seen. */
-  readonly unseen: readonly ClockRange[];
 }
 
 /** It records nothing if other content has begun the document, and nothing twice. Errors: those of `recordWrite`. */

@@ -11,10 +11,10 @@ import type { Incarnation } from "@yarrow/protocol";
 import { encodeStateVector, endingOf, scanUpdate, wasMoved } from "@yarrow/replica";
 import type { AuthorRecorder } from "../authors/author-recorder.ts";
 import { MINUTE_MS } from "../authors/attributions.ts";
-import type { KeptHandOver } from "../conflicts/record-unsearched.ts";
 import { COPIES_TIMEOUT_MS } from "../../base/limits.ts";
 import type { LogLine } from "../../base/monitoring/log.ts";
 import { fenceOf } from "../../companions/records.ts";
+import type { ClockRange } from "../../companions/stored-version.ts";
 import type { HandleHost } from "../../documents/document-handle.ts";
 import { EMPTY_STATE } from "../../documents/writer.ts";
 import type { Writer } from "../../documents/writer.ts";
@@ -34,6 +34,14 @@ import { WriteRefusedError } from "../../documents/evicted.ts";
 const STALE_BYTES_MAX = 64 * 1024 * 1024;
 /** Plans for one hand-over, if the document keeps being renamed. The tab is then told to try again. */
 const ATTEMPTS_MAX = 5;
+
+export interface KeptHandOver {
+  readonly incarnation: number;
+  readonly update: Uint8Array;
+  readonly user: string;
+  /** The content that the document's end had not seen. */
+  readonly unseen: readonly ClockRange[];
+}
 
 export interface StaleEditsParts {
   readonly store: SqliteStore;
