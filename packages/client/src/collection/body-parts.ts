@@ -93,7 +93,8 @@ export class PartSender {
     bytes: Uint8Array<ArrayBuffer>,
   ): Promise<Answer | undefined> {
     const { upload, offset } = transfer;
-    const body = bytes.slice(offset, offset + this.#partBytes);
+    // The first part is small, because it is wasted if the token has expired or the peer takes no parts.
+    const body = bytes.slice(offset, offset + (upload ? this.#partBytes : BODY_PART_BYTES_MIN));
     const query = { ...call.query, length: bytes.length, ...(upload && { upload, offset }) };
     await connectionFreed();
     const startedAt = performance.now();
@@ -104,7 +105,7 @@ export class PartSender {
     transfer.upload = receipt.upload;
     transfer.offset += body.length;
     const fitting = Math.floor((body.length * BODY_PART_MS) / (performance.now() - startedAt + 1));
-    this.#partBytes = Math.max(BODY_PART_BYTES_MIN, Math.min(fitting, BODY_PART_BYTES_MAX));
+    if (upload) this.#partBytes = Math.max(BODY_PART_BYTES_MIN, Math.min(fitting, BODY_PART_BYTES_MAX));
     return undefined;
   }
 }

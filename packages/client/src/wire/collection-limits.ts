@@ -94,7 +94,7 @@ export const RECORD_INLINE_BYTES_MAX = 65_536;
 export const FOLLOWED_EDITS_MAX = 500;
 /** How long a peer may be silent beyond the time that it may wait. It grows by this whenever all peers time out. */
 export const SILENCE_MS = 5_000;
-/** A larger request body is sent in parts: the size of the first one, the smallest and the largest. */
+/** A larger request body is sent in parts: their size until the line has been measured, the smallest and the largest. */
 export const BODY_PART_BYTES = 65_536;
 export const BODY_PART_BYTES_MIN = 16_384;
 export const BODY_PART_BYTES_MAX = 524_288;

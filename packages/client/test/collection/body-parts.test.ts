@@ -3,7 +3,7 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { BODY_PARTS_IDLE_MS } from "@yarrow/core/src/base/limits.ts";
 import { uploads } from "@yarrow/core/src/base/memory/upload-budget.ts";
 import { startPeer, until } from "@yarrow/core/test/peers.ts";
-import { BODY_PART_BYTES, BODY_PART_BYTES_MAX, PUSH_BYTES_MAX } from "../../src/wire/collection-limits.ts";
+import { BODY_PART_BYTES_MAX, BODY_PART_BYTES_MIN, PUSH_BYTES_MAX } from "../../src/wire/collection-limits.ts";
 import { authorize, base64, loadPumps, stateOf, stored } from "./collections.ts";
 
 const TEXT = "0123456789".repeat(BODY_PART_BYTES_MAX / 5);
@@ -73,7 +73,7 @@ describe("a device", () => {
   it("[COL350] sends the whole body to a peer that does not know the parameters", async () => {
     const peer = await startPeer({ authorize });
     const { sizes } = await save(peer, ({ url, send }) => send(url.replace("length=", "unknown=")));
-    expect(sizes).toEqual([BODY_PART_BYTES, expect.closeTo(BODY_BYTES, -3)]);
+    expect(sizes).toEqual([BODY_PART_BYTES_MIN, expect.closeTo(BODY_BYTES, -3)]);
   });
 });
 
