@@ -38,6 +38,7 @@ export class Device {
   readonly #erasures = new Map();
   /** That of the next page's client. */
   release = "current";
+  authorize = authorize;
   /** While it is set, every call to storage waits for it. */
   stall;
   endStall;
@@ -48,7 +49,7 @@ export class Device {
   async start(store) {
     this.store = store;
     this.#yarrow = new Runtime(this.clock, store.globals).yarrow;
-    this.peers = await startLine(2, { authorize, durability: "normal" });
+    this.peers = await startLine(2, { authorize: this.authorize, durability: "normal" });
     const [peer] = this.peers;
     await peer.writeRecords(
       [...this.orders, ...this.obsolete].map((name) => ({ name, value: { status: "open", isOriginal: true } })),
@@ -68,6 +69,10 @@ export class Device {
 
   get pages() {
     return this.#pages.filter(({ status }) => status !== "killed");
+  }
+
+  tokenOf(user) {
+    return user;
   }
 
   log(line): void {

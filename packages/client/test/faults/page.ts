@@ -30,7 +30,7 @@ export class Page {
     this.runtime = new Runtime(device.clock, device.store.globals, release);
     const { yarrow } = this.runtime;
     this.storage = new FaultyStorage(device.store.backEndOf(yarrow), this);
-    this.client = yarrow.connect({ peers, token: user, offline: user, storage: this.storage.backEnd });
+    this.client = yarrow.connect({ peers, token: device.tokenOf(user), offline: user, storage: this.storage.backEnd });
     this.client.on("logout", () => (this.hasLoggedOut = true));
     this.box = yarrow.outbox(this.client);
     this.uploads = yarrow.uploads(this.client);
