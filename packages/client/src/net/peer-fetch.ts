@@ -85,7 +85,7 @@ function takeReadyPeer(untried: Set<string>, signal: RequestInit["signal"]): Pro
         if (found.signal.aborted) return;
         untried.delete(url);
         if (untried.size) void askNext();
-        else reject(error as Error);
+        else reject(error);
       }
     };
     void askNext();

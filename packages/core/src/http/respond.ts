@@ -29,7 +29,7 @@ import type { Guard, HttpRequest } from "./guard.ts";
 import { Reply } from "./reply.ts";
 import { includes } from "./rights.ts";
 import { actorOf } from "./route.ts";
-import type { HostSources, RequestContext, Route, Scope, Sources } from "./route.ts";
+import type { Caller, HostSources, RequestContext, Route, Scope, Sources } from "./route.ts";
 import { findRoute, ROUTES } from "./route-list.ts";
 import { splitSpacePath } from "./space-path.ts";
 import { LatestProgress, NDJSON, NDJSON_HEADERS, progressLines, streamLines } from "./streaming.ts";
@@ -196,13 +196,9 @@ async function prepare(
   const { sources, replica, handle } = await availableTarget(api, guard, route, scope, spaces);
   if (known.length === 0 && isWrite(route, request)) checkIgnored(route, request.search, api.log);
   const query = readQuery(route, known, request.search);
-  if (name !== undefined && operation.writes) await replica?.earlierDeletions([name]);
   // This comes before the body, so that a slow application does not keep uploads in memory.
-  if (name !== undefined && replica?.load !== undefined && operation.scope === "name" && !operation.skipsLoad) {
-    replica.enter(operation, name);
-    if (!route.skipsLoad?.(request.search, caller, request.header("content-type") ?? ""))
-      await replica.load(name, signal, operation.edits);
-  }
+  if (name !== undefined && replica !== undefined)
+    await loadDocument(replica, name, { route, request, caller, signal });
   // Monitoring is left out, so that an open console does not become the busiest user.
   const activity = route.right === "observe" || route.isForOperators ? undefined : replica?.activity;
   const user = caller.user ?? "";
@@ -246,6 +242,20 @@ async function prepare(
     onProgress: (report) => progress.report(report),
   };
   return { context, handle, countSent: (bytes) => activity?.sent(actor, bytes) };
+}
+
+/** Waits for the document's earlier deletions and for the `load` hook, where the route needs that. */
+async function loadDocument(
+  replica: Sources,
+  name: string,
+  { route, request, caller, signal }: { route: Route; request: HttpRequest; caller: Caller; signal: AbortSignal },
+): Promise<void> {
+  const operation = OPERATION_OF.get(route)!;
+  if (operation.writes) await replica.earlierDeletions([name]);
+  if (replica.load === undefined || operation.scope !== "name" || operation.skipsLoad) return;
+  replica.enter(operation, name);
+  if (!route.skipsLoad?.(request.search, caller, request.header("content-type") ?? ""))
+    await replica.load(name, signal, operation.edits);
 }
 
 function admit(
