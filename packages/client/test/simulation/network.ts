@@ -85,6 +85,8 @@ class Call {
   readonly #site;
   readonly #url;
   readonly #init;
+  /** Undefined unless the request has or completes a JSON body. */
+  readonly #text;
   readonly #body;
   readonly #writes;
   /** The words that the request and the answer of a document's session carry. */
@@ -97,7 +99,8 @@ class Call {
     this.#site = site;
     this.#url = url;
     this.#init = init;
-    this.#body = typeof init.body === "string" ? JSON.parse(init.body) : {};
+    this.#text = typeof init.body === "string" ? init.body : completedText(url, init.body);
+    this.#body = JSON.parse(this.#text ?? "{}");
     this.#writes = this.#body.writes ?? [];
     for (const write of this.#writes) tab.world.ledger.sent(tab, write);
     this.#sessionWords = this.#isSession ? wordsIn(init.body) : [];
@@ -130,7 +133,9 @@ class Call {
     const response = await peer.fetch(new Request(this.#url, this.#init));
     const text = await response.text().catch(() => undefined);
     if (text === undefined) return undefined;
-    if (typeof this.#init.body !== "string")
+    if (response.status === 202 && isPart(this.#url))
+      partialBodies.set(JSON.parse(text).upload, withEarlierParts(this.#url, this.#init.body));
+    if (this.#text === undefined)
       this.#tab.log(
         `asks site ${this.#site}: ${decodeURIComponent(this.#url.slice(new URL(this.#url).origin.length))}: ${response.status}`,
       );
@@ -180,4 +185,23 @@ class Call {
 function describeWrite({ name, incarnation, base, update, creator, delete: isDeletion }): string {
   const edit = update && `${creator === undefined ? "edit" : "creation"} [${wordsInBase64(update).join("")}]`;
   return `${name} #${incarnation} ${edit ?? (isDeletion ? "deletion" : "no edit")} on [${wordsInBase64(base).join("")}]`;
+}
+
+/** By the peer's name for it, the start of each body that is sent in parts. */
+const partialBodies = new Map();
+
+function isPart(url): boolean {
+  return new URL(url).searchParams.has("length");
+}
+
+function withEarlierParts(url, part) {
+  const query = new URL(url).searchParams;
+  const earlier = partialBodies.get(query.get("upload"))?.subarray(0, Number(query.get("offset")));
+  return Buffer.concat(earlier ? [earlier, part] : [part]);
+}
+
+function completedText(url, part): string | undefined {
+  if (!isPart(url)) return undefined;
+  const bytes = withEarlierParts(url, part);
+  return bytes.length === Number(new URL(url).searchParams.get("length")) ? bytes.toString() : undefined;
 }
