@@ -35,7 +35,7 @@ class ExpiringDevice extends Device {
   openPage(...values) {
     const page = super.openPage(...values);
     const patch = page.patch.bind(page);
-    const large = { text: "x".repeat(BODY_PART_BYTES) };
+    const large = { status: "x".repeat(BODY_PART_BYTES) };
     page.patch = (name, fields) => patch(name, this.#random.chance(0.2) ? { ...fields, ...large } : fields);
     return page;
   }
