@@ -1,5 +1,5 @@
 /** Asks the peers about stored copies, with as few requests and tokens as the user's rights allow. */
-import { Requester } from "../net/requester.ts";
+import { Requester, eachPeer } from "../net/requester.ts";
 import type { RequestError } from "../net/requester.ts";
 import type { ClientInternals } from "../document/internals.ts";
 import { Tokens } from "../net/token.ts";
@@ -104,7 +104,7 @@ async function send(requester: Requester, name: string, batch: readonly Question
   const headers = { "content-type": "application/json" };
   const call = { method: "POST", query: { name }, headers, body: JSON.stringify({ copies }) };
   let error: RequestError | undefined;
-  for (const _ of requester.eachPeer()) {
+  for (const _ of eachPeer(requester)) {
     try {
       const reply = await requester.json<Reply>(await requester.send("changes", call));
       if (reply.fates) return reply as Required<Reply>;

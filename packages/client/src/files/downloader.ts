@@ -2,7 +2,7 @@
 import type { ClientError } from "../base/api.ts";
 import { clientError } from "../base/store.ts";
 import { uncached } from "../net/react-native.ts";
-import { notFromPeer } from "../net/requester.ts";
+import { notFromPeer, eachPeer } from "../net/requester.ts";
 import type { RequestError, Requester } from "../net/requester.ts";
 import { BUFFERED_RANGE_BYTES } from "../wire/limits.ts";
 import { dataOf } from "./bytes.ts";
@@ -41,7 +41,7 @@ export class Downloader {
     this.#interrupted.delete(key);
     const requester = this.#requests.requesterFor(name);
     const errors: RequestError[] = [];
-    for (const _ of requester.eachPeer()) {
+    for (const _ of eachPeer(requester)) {
       try {
         const read = (): Promise<Content> => readRest(requester, name, id, known, received);
         return await this.#requests.transfer(requester, "download", () => whileProgressing(read, received));
@@ -85,7 +85,7 @@ async function readRest(
 ): Promise<Content> {
   const start = received.bytes;
   // A `fetch` without streams loses its whole answer when the line drops.
-  const end = requester.isBuffered ? start + BUFFERED_RANGE_BYTES - 1 : "";
+  const end = requester.peers.isBuffered ? start + BUFFERED_RANGE_BYTES - 1 : "";
   const { status, headers, chunks } = await requester
     .send(pathOf("files", name), {
       query: { file: id },
@@ -93,7 +93,7 @@ async function readRest(
       // A copy in the browser's HTTP cache would outlive a logout.
       ...uncached({
         ...(known?.etag && { "if-none-match": known.etag }),
-        ...((start > 0 || requester.isBuffered) && { range: `bytes=${start}-${end}` }),
+        ...((start > 0 || requester.peers.isBuffered) && { range: `bytes=${start}-${end}` }),
         ...(start > 0 && { "if-range": received.etag }),
       }),
     })

@@ -2,7 +2,7 @@
 import * as Y from "yjs";
 import { clientError } from "../base/store.ts";
 import { uncached } from "../net/react-native.ts";
-import { notFromPeer } from "../net/requester.ts";
+import { notFromPeer, eachPeer } from "../net/requester.ts";
 import type { Answer, RequestError, Requester } from "../net/requester.ts";
 import { fromBase64 } from "../wire/base64.ts";
 import { bytesOf } from "./bytes.ts";
@@ -65,7 +65,7 @@ export class Uploader {
     let result: UploadResult = { state: "unreachable", error: clientError("unavailable", "no peer answered") };
     if (file.unfinished) requester.select(file.unfinished.peer);
     try {
-      for (const _ of requester.eachPeer()) {
+      for (const _ of eachPeer(requester)) {
         const offsets = new Set<number>();
         const progressed = (bytes: number): void => (offsets.add(bytes), attempt.progressed(bytes));
         const outcome = await this.#uploadTo({ ...attempt, progressed }).catch(resultOf);

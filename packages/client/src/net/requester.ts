@@ -96,8 +96,8 @@ export class Requester {
     return this.#peers.urls[this.peer]!;
   }
 
-  get isBuffered(): boolean {
-    return this.#peers.isBuffered;
+  get peers(): Peers {
+    return this.#peers;
   }
 
   /** Returns false, and changes nothing, unless the URL is that of one of the peers. */
@@ -147,7 +147,7 @@ export class Requester {
     const { signal } = abort;
     const cancellers = [...this.#closed, init.signal];
     const silenceMs = this.#silenceMs * (1 + Math.floor(this.timeouts / this.#peers.urls.length));
-    const isAnswerHidden = this.isBuffered && (isLarge || this.timeouts);
+    const isAnswerHidden = this.#peers.isBuffered && (isLarge || this.timeouts);
     const check = (): Promise<void> => checkReady(base, signal);
     const inTime = async <Result>(wait: () => Promise<Result>, heldMs = 0, uploadMs = 0): Promise<Result> => {
       const timeoutMs = silenceMs + heldMs;
@@ -222,13 +222,6 @@ export class Requester {
     return this.#parse(text) as Body;
   }
 
-  /** For a single task: selects each peer in turn. Errors: config. */
-  *eachPeer(): Generator<void> {
-    const { urls, error } = this.#peers;
-    if (error) throw error;
-    for (let left = urls.length; left--; this.peer = (this.peer + 1) % urls.length) yield;
-  }
-
   /** Tries a read at another peer. A refusal there does not discard the token. */
   async check(peer: number, path: string, call?: Call): Promise<"served" | "refused" | "unavailable"> {
     if (!this.#peers.claimCheck(peer)) return "unavailable";
@@ -249,6 +242,16 @@ export class Requester {
     const value = parseJson(text);
     if (value) return value;
     throw notFromPeer(this.url);
+  }
+}
+
+/** For a single task: selects each peer in turn. Errors: config. */
+export function* eachPeer(requester: Requester): Generator<void> {
+  const { urls, error } = requester.peers;
+  if (error) throw error;
+  for (let left = urls.length; left > 0; left--) {
+    yield;
+    requester.peer = (requester.peer + 1) % urls.length;
   }
 }
 
