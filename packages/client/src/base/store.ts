@@ -64,7 +64,7 @@ export function storageFailed(cause: unknown): ClientError {
 export function silenceError(name: string): ClientError {
   return clientError(
     "invalid",
-    `the Y.Doc of ${name} has stopped reporting edits: copy your changes, and open the document again`,
+    `the Y.Doc of ${name} has stopped reporting edits: copy them, and open it again`,
   );
 }
 
