@@ -8,6 +8,7 @@ import { overlap, watchForgotten } from "../storage/forgotten.ts";
 import type { Forgotten } from "../storage/forgotten.ts";
 import { SILENCE_MS } from "../wire/collection-limits.ts";
 import { PartSender } from "./body-parts.ts";
+import { TokenTenure } from "./token-tenure.ts";
 
 export type { Setback } from "../net/lasting-requester.ts";
 export type { RequestError } from "../net/requester.ts";
@@ -16,6 +17,7 @@ const UNSUPPORTED = "this peer does not serve collections, which need release 0.
 
 export class Requests extends LastingRequester {
   readonly token: Token;
+  readonly tenure: TokenTenure;
   readonly #prefix: string;
   readonly #closed: AbortController;
   readonly #forgotten: Forgotten;
@@ -27,6 +29,7 @@ export class Requests extends LastingRequester {
   constructor(client: ClientInternals, token: Token, prefix: string, closed = new AbortController()) {
     super(client.peers, token, SILENCE_MS, closed.signal, postOf({ prefix }, { wanted: [] }, 0));
     this.token = token;
+    this.tenure = TokenTenure.of(token);
     this.#prefix = prefix;
     this.#closed = closed;
     this.#forgotten = client.forgotten;

@@ -122,13 +122,14 @@ export class Tokens {
 
 /** The cached access token of one document or list. */
 export class Token {
-  /** The number of calls of `refresh`, and that number when the token function was last asked and gave a token. */
+  /** The number of calls of `refresh`. */
   refreshes = 0;
-  issuedAt = -1;
-  /** The token function has given none since, so the token stays only because it is in use. */
-  isKept = false;
-  /** Whether the token is still in use. By default it is. */
-  declare isHeld: (() => boolean) | undefined;
+  /** Returns the token to use, given the token function's result and the token and `refreshes` at its call. */
+  declare choose:
+    | ((given: string | undefined, inUse: string | undefined, refreshes: number) => string | undefined)
+    | undefined;
+  /** False for a token that is a string. */
+  declare readonly canRenew: boolean;
   /** The last result of `get`, unless it has been refused or released since. */
   #latest: string | undefined;
   readonly #issuer: Issuer;
@@ -144,11 +145,8 @@ export class Token {
 
   constructor(issuer: Issuer, shared: SharedToken = { readsName: true }) {
     this.#issuer = issuer;
+    this.canRenew = issuer.canRenew;
     this.#shared = shared;
-  }
-
-  get canRenew(): boolean {
-    return this.#issuer.canRenew;
   }
 
   /** Errors: token. */
@@ -255,7 +253,6 @@ export class Token {
   /** Like `refresh`, but an empty result counts, because the present token is no longer in use. */
   release(): void {
     this.#latest = undefined;
-    this.isKept = false;
     this.refresh();
   }
 
@@ -306,12 +303,8 @@ export class Token {
     const timeoutMs = issuer.remembered() ? TOKEN_FALLBACK_MS : TOKEN_TIMEOUT_MS;
     const { refreshes } = this;
     const inUse = this.#latest;
-    const choose = (given: string | undefined): string | undefined => {
-      const kept = given || this.isHeld?.() === false ? undefined : inUse;
-      if (given) this.issuedAt = Math.max(this.issuedAt, refreshes);
-      this.isKept = !!kept;
-      return given || kept;
-    };
+    const choose = (given: string | undefined): string | undefined =>
+      this.choose ? this.choose(given, inUse, refreshes) : given || inUse;
     let timer: ReturnType<typeof setTimeout> | undefined;
     try {
       return await Promise.race([

@@ -1,5 +1,5 @@
 /** The lists that the application has open, for the questions that one list cannot answer by itself. */
-import type { Token } from "../../net/token.ts";
+import type { TokenTenure } from "../token-tenure.ts";
 import type { Caller } from "./caller.ts";
 
 export class OpenLists {
@@ -7,16 +7,17 @@ export class OpenLists {
   readonly #openedAt = new Map<Caller, number>();
 
   add(caller: Caller): void {
-    const { token } = caller.feed.lane.requests;
+    const { token, tenure } = caller.feed.lane.requests;
     this.#openedAt.set(caller, token.refreshes);
-    token.isHeld = () => this.#holds(token);
+    tenure.isHeld = () => this.#holds(tenure);
   }
 
   /** A token that has outlived a sign-out ends with the last list for which it was issued. */
   delete(caller: Caller): void {
-    const { token } = caller.feed.lane.requests;
+    const { token, tenure } = caller.feed.lane.requests;
     this.#openedAt.delete(caller);
-    if (!token.isKept || this.#holds(token)) return;
+    if (!tenure.isKept || this.#holds(tenure)) return;
+    tenure.isKept = false;
     token.release();
     // The polls that the peer is holding still have the token.
     for (const { feed } of this.#openedAt.keys()) if (feed.lane.requests.token === token) feed.hurry();
@@ -28,7 +29,7 @@ export class OpenLists {
   }
 
   /** Whether a list is open for which the token function has given the token. */
-  #holds(token: Token): boolean {
-    return [...this.#openedAt].some(([{ feed }, at]) => feed.lane.requests.token === token && at <= token.issuedAt);
+  #holds(tenure: TokenTenure): boolean {
+    return [...this.#openedAt].some(([{ feed }, at]) => feed.lane.requests.tenure === tenure && at <= tenure.issuedAt);
   }
 }
