@@ -53,7 +53,7 @@ class PeerClient extends Emitter implements ClientInternals {
   /** A name can have several documents until the peer has said what became of each. The latest comes last. */
   readonly #named = new Map<string, OpenDocument[]>();
   readonly #lists = new Set<LiveList>();
-  readonly #shared = new Map<string, unknown>();
+  readonly #shared: Record<string, unknown> = {};
   readonly unmerged = new Map<string, Unmerged>();
   isClosed = false;
 
@@ -108,8 +108,8 @@ class PeerClient extends Emitter implements ClientInternals {
   }
 
   shared<Value>(key: string, create: () => Value): Value {
-    if (!this.#shared.has(key)) this.#shared.set(key, create());
-    return this.#shared.get(key) as Value;
+    this.#shared[key] ??= create();
+    return this.#shared[key] as Value;
   }
 
   watch(opened: (document: OpenDocument) => void): () => void {

@@ -9,7 +9,8 @@ const ignore = () => {};
 /** `download` sends a message over a line without delay, and returns the sizes of the batches in each direction. */
 function connectEnds(isPaced: boolean) {
   const travelling = { down: [], up: [] };
-  const peer = new Multiplexer((batch) => travelling.down.push(batch), ignore, ignore, true);
+  const peer = new Multiplexer((batch) => travelling.down.push(batch), ignore);
+  peer.peer = { windows: 1 };
   const client = new Multiplexer((batch) => travelling.up.push(batch), ignore);
   peer.isPaced = client.isPaced = isPaced;
   return async function download(bytes: number, bytesPerMs: number) {

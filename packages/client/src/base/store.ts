@@ -62,10 +62,7 @@ export function storageFailed(cause: unknown): ClientError {
 }
 
 export function silenceError(name: string): ClientError {
-  return clientError(
-    "invalid",
-    `the Y.Doc of ${name} has stopped reporting edits: copy them, and open it again`,
-  );
+  return clientError("invalid", `the Y.Doc of ${name} has stopped reporting edits: copy them, and open it again`);
 }
 
 export function stateError(code: "closed" | "deleted" | "read-only"): ClientError {

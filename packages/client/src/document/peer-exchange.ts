@@ -290,8 +290,8 @@ export class PeerExchange {
     if (ws && ws === this.#lenientSocket) this.#document.ownClients.declareTo(ws);
   }
 
-  #ofCollection(): Uint8Array[] {
-    return [...(this.lentOriginals?.() ?? this.storedOriginals ?? [])];
+  #ofCollection(): readonly Uint8Array[] {
+    return this.lentOriginals?.() ?? this.storedOriginals ?? [];
   }
 
   /** Tells a collection that the peer may be about to save the patches which the document has taken. */

@@ -45,29 +45,24 @@ export function keepOwnClientId(doc: Y.Doc): void {
 
 export class Subdocuments<Document extends Opened> {
   readonly #doc: Y.Doc;
-  readonly #opened: WeakMap<Y.Doc, Document>;
+  declare readonly opened: WeakMap<Y.Doc, Document>;
   readonly #changed: () => void;
   readonly #open = new Set<Document>();
-  readonly #unsaved = new Set<Y.Doc>();
+  readonly unsaved = new Set<Y.Doc>();
 
   /** `changed` is called when `isSaved` has changed. */
   constructor(doc: Y.Doc, opened: WeakMap<Y.Doc, Document>, changed: () => void) {
     this.#doc = doc;
-    this.#opened = opened;
+    this.opened = opened;
     this.#changed = changed;
   }
 
   get isSaved(): boolean {
-    return !this.#unsaved.size;
+    return !this.unsaved.size;
   }
 
   get open(): Document[] {
     return [...this.#open];
-  }
-
-  /** Whether a subdocument has edits although it has never been opened. */
-  get hasStrayEdits(): boolean {
-    return [...this.#unsaved].some((part) => !this.#opened.has(part));
   }
 
   /** Starts to follow subdocuments, or notes that they have been removed. */
@@ -81,7 +76,7 @@ export class Subdocuments<Document extends Opened> {
 
   check(part: Y.Doc): void {
     const wasSaved = this.isSaved;
-    const opened = this.#opened.get(part);
+    const opened = this.opened.get(part);
     const isOpen = opened && !opened.hasEnded;
     if (isOpen) this.#open.add(opened);
     else this.#open.delete(opened!);
@@ -89,21 +84,21 @@ export class Subdocuments<Document extends Opened> {
       ? !opened.state.saved
       : this.#doc.subdocs.has(part) &&
         (opened ? !opened.isStored && !opened.isDiscarded : part.store.clients.size > 0 && !hasProvider(part));
-    if (isUnsaved) this.#unsaved.add(part);
-    else this.#unsaved.delete(part);
+    if (isUnsaved) this.unsaved.add(part);
+    else this.unsaved.delete(part);
     if (this.isSaved !== wasSaved) this.#changed();
   }
 
   /** No event reports that a subdocument has got a provider. */
   checkUnsaved(): void {
-    for (const part of this.#unsaved) this.check(part);
+    for (const part of this.unsaved) this.check(part);
   }
 
   /** Throws if a subdocument has edits that will never be saved. */
   assertSynced(): void {
     this.checkUnsaved();
-    for (const part of this.#unsaved) {
-      const opened = this.#opened.get(part);
+    for (const part of this.unsaved) {
+      const opened = this.opened.get(part);
       if (opened && !opened.hasEnded) continue;
       throw (
         opened?.state.error ?? clientError("config", `subdocument ${part.guid} is not open: pass it to client.open`)

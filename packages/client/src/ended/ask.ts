@@ -53,7 +53,7 @@ export async function askPeers<Asked extends Question>(
   let setback: Answers<Asked>["setback"];
   /** The greatest distance at which questions still join a request. */
   let reach = UNRELATED;
-  let { readsName } = client.tokens;
+  let readsName = !!client.tokens.shared.readsName;
   let left = questions;
   for (let count = 0; left.length && count < CHECK_REQUESTS_MAX && refusals.length < CHECK_REFUSALS_MAX; count++) {
     // The request is admitted for this name. If it were always the same, its refusal would hide the others permanently.
@@ -73,7 +73,7 @@ export async function askPeers<Asked extends Question>(
     try {
       const { fates, cluster } = await send(new Requester(client.peers, token, CHECK_ANSWER_MS, closed), name, batch);
       const [erased, deleted, unchecked] = [new Set(fates.erased), new Set(fates.deleted), new Set(fates.unchecked)];
-      readsName ||= tokens.readsName;
+      readsName ||= !!tokens.shared.readsName;
       const others: Asked[] = [];
       for (const [at, question] of batch.entries()) {
         const fate = erased.has(at) ? "erased" : deleted.has(at) ? "deleted" : undefined;

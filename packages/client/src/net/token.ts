@@ -23,6 +23,7 @@ type Pending = Promise<string | undefined>;
 
 /** The token of all documents of a client. They share it unless the token function reads the document's name. */
 interface SharedToken {
+  /** Whether the token function has read a document's name so far. */
   readsName?: boolean;
   value?: Pending | undefined;
   renewal?: Renewal;
@@ -54,8 +55,8 @@ interface Issuer {
 export class Tokens {
   /** The prefixes that the application has used, so its token function expects them. */
   readonly prefixes = new Set<string>();
+  readonly shared: SharedToken = {};
   readonly #source: ClientOptions["token"];
-  readonly #shared: SharedToken = {};
   /** The last token of each scope, oldest first. Documents are apart, so that many of them cannot displace a list's. */
   readonly #byScope = new Map<string, string>();
   readonly #byName = new Map<string, string>();
@@ -65,18 +66,13 @@ export class Tokens {
     this.#source = source;
   }
 
-  /** Whether the token function has read a document's name so far. */
-  get readsName(): boolean {
-    return !!this.#shared.readsName;
-  }
-
   forScope(scope: TokenScope): Token {
     if (scope.prefix !== undefined) this.prefixes.add(scope.prefix);
     return new Token(this.#issuer(scope, this.#byScope, () => JSON.stringify(scope)));
   }
 
   forDocument(nameOf: () => string): Token {
-    const shared = this.#shared;
+    const { shared } = this;
     const scope = {
       get name(): string {
         shared.readsName = true;

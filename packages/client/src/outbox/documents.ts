@@ -145,7 +145,7 @@ export class UnsentDocuments implements UnsentSource {
 
   #check(document: OpenDocument): void {
     const { name, hasEnded, hasEdits, isDisplaced, isSilent, state } = document;
-    const isStray = !hasEnded && document.subdocuments.hasStrayEdits;
+    const isStray = !hasEnded && hasStrayEdits(document);
     // A silent document has left its earlier edits to a successor, and its later ones are listed as unmerged.
     const isUnsent = (hasEdits && !isSilent) || isStray || (isDisplaced && !hasEnded && state.storage !== "ready");
     const earlier = this.#unsent.get(document);
@@ -262,4 +262,9 @@ function isClosedByDestroy({ isDestroyed, state }: OpenDocument): boolean {
 
 function itemOf(name: string, error: ClientError | undefined): OutboxItem {
   return { kind: "document", name, error };
+}
+
+/** Whether one of its subdocuments has edits although it has never been opened. */
+function hasStrayEdits({ subdocuments: { unsaved, opened } }: OpenDocument): boolean {
+  return [...unsaved].some((part) => !opened.has(part));
 }

@@ -54,13 +54,12 @@ const EMPTY = new Uint8Array();
 
 export class Multiplexer {
   /** Set once both ends have agreed on pacing. */
-  isPaced = false;
-  /** The paced windows that may be in transit. A transport that queues and paces batches itself needs several. */
-  windows = 1;
+  declare isPaced: boolean | undefined;
+  /** Set by the peer's end, with the paced windows that may be in transit. A transport that paces batches itself needs several. */
+  declare peer: { readonly windows: number } | undefined;
   readonly #write: (bytes: Uint8Array<ArrayBuffer>) => void;
   readonly #handle: (...frame: Frame) => void;
   readonly #sent: ((...frame: Frame) => void) | undefined;
-  readonly #isPeer: boolean | undefined;
   /** The waiting messages of each channel. The first channel has the next turn. */
   readonly #queues = new Map<number, Frame[]>();
   #bytesInTransit = 0;
@@ -75,12 +74,10 @@ export class Multiplexer {
     write: (bytes: Uint8Array<ArrayBuffer>) => void,
     handle: (...frame: Frame) => void,
     sent?: (...frame: Frame) => void,
-    isPeer?: boolean,
   ) {
     this.#write = write;
     this.#handle = handle;
     this.#sent = sent;
-    this.#isPeer = isPeer;
   }
 
   /** Queues a message. All messages of one turn of the event loop are written together. */
@@ -97,7 +94,7 @@ export class Multiplexer {
   /** Sends a message as `AHEAD`. Returns false instead if it may not overtake, or a client would not have to wait. */
   overtake(channel: number, payload: Uint8Array): boolean {
     const fits = payload.length <= FRAGMENT_BYTES && this.#bytesInTransit < AHEAD_WINDOW_BYTES;
-    if (!this.isPaced || !fits || (!this.#isPeer && this.#hasRoom())) return false;
+    if (!this.isPaced || !fits || (!this.peer && this.#hasRoom())) return false;
     this.#writeAlone([channel, AHEAD, payload]);
     return true;
   }
@@ -105,7 +102,7 @@ export class Multiplexer {
   /** Closes a channel without waiting for the window. Its messages that do not fit into the window are dropped. */
   close(channel: number, payload: Uint8Array = EMPTY): void {
     // A client's last edits get the whole window.
-    this.#flush(!this.#isPeer && this.#queues.has(channel));
+    this.#flush(!this.peer && this.#queues.has(channel));
     this.#queues.delete(channel);
     this.#writeAlone([channel, CLOSE, payload]);
   }
@@ -155,14 +152,14 @@ export class Multiplexer {
   }
 
   #hasRoom(ignoresPace?: boolean): boolean {
-    const fitsPace = ignoresPace || !this.isPaced || this.#pacedBytes < this.#pacedWindow * this.windows;
+    const fitsPace = ignoresPace || !this.isPaced || this.#pacedBytes < this.#pacedWindow * (this.peer?.windows ?? 1);
     return fitsPace && this.#bytesInTransit < WINDOW_BYTES;
   }
 
   #flush(ignoresPace?: boolean): void {
     while (this.#queues.size && this.#hasRoom(ignoresPace)) {
       const batch: Frame[] = [];
-      const limit = this.#bytesInTransit + Math.min(this.#pacedWindow / 4, this.#isPeer ? Infinity : BATCH_BYTES);
+      const limit = this.#bytesInTransit + Math.min(this.#pacedWindow / 4, this.peer ? Infinity : BATCH_BYTES);
       while (this.#queues.size && this.#bytesInTransit < limit) {
         const frame = this.#takeTurn();
         const size = HEADER_BYTES + frame[2].length;
@@ -188,7 +185,7 @@ export class Multiplexer {
     const [channel, queue] = first!;
     const [, kind, payload] = queue[0]!;
     // Every client accepts short fragments. A request to open must fit into one frame.
-    const size = kind === MESSAGE && (this.isPaced || this.#isPeer) ? this.#pacedWindow >> 3 : FRAGMENT_BYTES;
+    const size = kind === MESSAGE && (this.isPaced || this.peer) ? this.#pacedWindow >> 3 : FRAGMENT_BYTES;
     const isLast = payload.length <= size;
     if (isLast) queue.shift();
     else queue[0] = [channel, kind, payload.subarray(size)];

@@ -50,7 +50,7 @@ import { withToken } from "./with-token.ts";
 export interface Transport {
   /** Bytes that the client has not taken yet. */
   readonly bufferedAmount: number;
-  /** See `Multiplexer.windows`. */
+  /** See `Multiplexer.peer`. */
   readonly windows?: number;
   /** Default {@link PROGRESS_MS}. */
   readonly progressMs?: number;
@@ -124,9 +124,8 @@ export class SharedConnection {
         this.#traffic.bytesSent += payload.length;
         this.#channels.get(id)?.channel.sent(payload.length);
       },
-      true,
     );
-    this.#multiplexer.windows = transport.windows ?? 1;
+    this.#multiplexer.peer = { windows: transport.windows ?? 1 };
     transport.send(EMPTY_ACK);
   }
 
