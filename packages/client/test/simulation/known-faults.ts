@@ -44,7 +44,8 @@ function hasReturnedFromDocument(ledger, { name, word, deletion }): boolean {
   const acceptedAt = ledger.savedInSessions.get(word);
   if (!deletion.tab || !(acceptedAt >= deletion.at)) return false;
   const isOfDevice = (one) => one.name === name && one.tab?.device === deletion.tab.device;
-  const answer = ledger.writes.find((one) => isOfDevice(one) && one.isDeletion && one.at >= deletion.at);
+  const answers = ledger.writes.filter((one) => isOfDevice(one) && one.isDeletion && one.at >= deletion.at);
+  const answer = answers.find(({ outcome }) => outcome === "saved");
   const wasBeingSent = !!answer && acceptedAt <= answer.at + UNDER_WAY_MS;
   const seen = [...deletion.shown, ...deletion.shownInDocument];
   const isFurtherTyping = (one) =>
