@@ -177,13 +177,8 @@ export class Features {
       purge: (...ended) => this.erasures.purge(...ended),
     });
     this.kept = new KeptEdits(parts);
-    this.staleEdits = new StaleEdits({
-      ...shared,
-      finisher,
-      recorder: this.authors,
-      recordHidden: (name, handOver) => this.conflicts.recordHandOver(name, handOver),
-      log: options.log,
-    });
+    const recordHidden = this.conflicts.recordHandOver.bind(this.conflicts);
+    this.staleEdits = new StaleEdits({ ...shared, finisher, recorder: this.authors, recordHidden, log: options.log });
     this.#shared = {
       ...shared,
       recorder: this.authors,

@@ -320,7 +320,7 @@ export class StandbyRun {
     for (const { name, path, value } of await peer.conflicts({ prefix: "pumps/" }))
       assert.equal(this.#places.get(value), `${name} ${path}`, `nobody wrote the conflict ${value} there`);
     for await (const { name, value: fields } of peer.records({ prefix: "pumps/" })) {
-      for (const [field, value] of Object.entries(fields)) {
+      for (const [field, value] of Object.entries<string>(fields)) {
         assert.equal(this.#places.get(value), `${name} ${field}`, `nobody wrote ${value} there`);
         for (const edit of this.#replacements.get(value) ?? [])
           assert(!(await isStored(peer, edit)), `${value} of ${name} is back, although a user has replaced it`);
