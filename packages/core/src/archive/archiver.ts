@@ -404,6 +404,8 @@ export class Archiver {
    */
   async finish(signal: AbortSignal): Promise<void> {
     try {
+      // An earlier archive may have returned since the last turn, and then lacks more than the last changes.
+      if (this.#mark.known.length > 1) await this.#checkCluster(signal);
       this.#urgentThrough = this.#source.lastSequence();
       while (this.#mark.own < this.#urgentThrough) await this.turn("own", signal);
       await this.#audit.record(signal);

@@ -60,7 +60,17 @@ async function driven(storage) {
   const changes = () => reports.map(({ kind }) => kind).filter((kind) => kind === "replaced" || kind === "returned");
   await write(peer, "private", "the secret");
   await work();
-  return { peer, folder, restart, work, check, changes, holds: (text) => new AgingArchive(storage).holds(text) };
+  const finish = () => archiver.finish(signal);
+  return {
+    peer,
+    folder,
+    restart,
+    work,
+    check,
+    finish,
+    changes,
+    holds: (text) => new AgingArchive(storage).holds(text),
+  };
 }
 
 it.each([false, true])(
@@ -87,6 +97,18 @@ it.each([false, true])(
     expect(await takeInventory(storage)).toMatchObject({ missing: [], manifests: { gaps: [] } });
   },
 );
+
+it("[ARC322] a folder that returns just before its peer closes gets the changes that it has missed", async () => {
+  const { url, unmount, mount } = share();
+  const { peer, work, finish } = await driven(await openObjectStore(url));
+  unmount();
+  await write(peer, "order", "an order");
+  await work();
+  mount();
+  await write(peer, "later", "the next order");
+  await finish();
+  expect((await listArchived(url)).map(({ name }) => name).sort()).toEqual(["later", "order", "private"]);
+});
 
 it("[ARC322] an archive that is copied back into its refilled bucket is erased from again", async () => {
   const storage = new MemoryStore();
