@@ -54,6 +54,7 @@ import { Finisher } from "../features/lineage/finisher.ts";
 import { rename } from "../features/lineage/rename.ts";
 import type { RenameOptions, RenameParts } from "../features/lineage/rename.ts";
 import { StaleEdits } from "../features/lineage/stale-edits.ts";
+import type { StaleEditsParts } from "../features/lineage/stale-edits.ts";
 import type { CheckedOptions } from "./options.ts";
 import type { Queries } from "../features/query/queries.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
@@ -177,8 +178,7 @@ export class Features {
       purge: (...ended) => this.erasures.purge(...ended),
     });
     this.kept = new KeptEdits(parts);
-    const recordHidden = this.conflicts.recordHandOver.bind(this.conflicts);
-    this.staleEdits = new StaleEdits({ ...shared, finisher, recorder: this.authors, recordHidden, log: options.log });
+    this.staleEdits = this.#createStaleEdits({ ...shared, finisher, log: options.log });
     this.#shared = {
       ...shared,
       recorder: this.authors,
@@ -186,6 +186,14 @@ export class Features {
       finisher,
       tokenOf: (name) => encodeTokenText(replica.stateToken(name, clock())),
     };
+  }
+
+  #createStaleEdits(parts: Omit<StaleEditsParts, "recorder" | "recordHidden">): StaleEdits {
+    return new StaleEdits({
+      ...parts,
+      recorder: this.authors,
+      recordHidden: (name, handOver) => this.conflicts.recordHandOver(name, handOver),
+    });
   }
 
   /** Loads its code on the first call. */
