@@ -90,7 +90,7 @@ test("[OPS20] every page gives the same installation instructions", () => {
   const told = pages.flatMap((page) => blocks(read(page), "sh").filter((block) => /npm install .*yarrow/.test(block)));
   // A page may add other packages and keep the packed file elsewhere, but must name a source that the guide names.
   const sources = (text: string): string[] =>
-    [...text.matchAll(/npm install ([^#\n]*)/g)]
+    [...text.matchAll(/npm install (?:--prefix \S+ )?([^#\n]*)/g)]
       .flatMap(([, words = ""]) => words.split(" ").filter((word) => /yarrow|^git\+/.test(word)))
       .map((word) => word.replace(/^\.\/(.*\/)?/, "./"));
   const named = sources(blocks(read("docs/guides/install.md"), "sh").join(""));

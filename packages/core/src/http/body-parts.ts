@@ -14,16 +14,6 @@ import { BODY_PARTS_IDLE_MS } from "../base/limits.ts";
 import { UPLOAD_SMALL_BYTES, uploads } from "../base/memory/upload-budget.ts";
 import type { Upload } from "../base/memory/upload-budget.ts";
 import { HttpError } from "./error-reply.ts";
-import { text, whole } from "./route.ts";
-
-/** The parameters of a route that takes its body in parts. */
-export const partQuery = {
-  length: whole(1, Number.MAX_SAFE_INTEGER)
-    .describe('The size of a body that is sent in parts. Each part but the last gets the status 202 and `{"upload"}`.')
-    .optional(),
-  offset: whole(0, Number.MAX_SAFE_INTEGER).describe("The position of this part in that body. Default 0.").optional(),
-  upload: text().describe("From the response to the first part.").optional(),
-};
 
 export interface Part {
   readonly length: number;

@@ -355,3 +355,12 @@ export function list<Type>(of: z.ZodType<Type>): z.ZodType<readonly Type[]> {
 }
 
 export const nothing = z.null();
+
+/** The parameters of a route that takes its body in parts. */
+export const partQuery = {
+  length: whole(1, Number.MAX_SAFE_INTEGER)
+    .describe('The size of a body that is sent in parts. Each part but the last gets the status 202 and `{"upload"}`.')
+    .optional(),
+  offset: whole(0, Number.MAX_SAFE_INTEGER).describe("The position of this part in that body. Default 0.").optional(),
+  upload: text().describe("From the response to the first part.").optional(),
+};

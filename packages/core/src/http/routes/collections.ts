@@ -32,9 +32,8 @@ import { contentLength, readRecords } from "../../features/collections/read-reco
 import { admitRefill } from "../../features/collections/refill.ts";
 import { writeRecord } from "../../features/collections/write-record.ts";
 import { OTHER_OPERATIONS } from "../../scopes/operations.ts";
-import { partQuery } from "../body-parts.ts";
 import { ExpiredError, HttpError, errorBody, errorReply, isInternal } from "../error-reply.ts";
-import { actorOf, jsonBody, list, prefixScope, route, text, whole } from "../route.ts";
+import { actorOf, jsonBody, list, partQuery, prefixScope, route, text, whole } from "../route.ts";
 import type { RouteContext } from "../route.ts";
 import { assertInPrefix, known, parsePull, pullBody } from "./pull-body.ts";
 
