@@ -11,6 +11,7 @@ import { scopeOf } from "../../companions/stored-version.ts";
 import { eraOf } from "../../companions/names.ts";
 import { idOf } from "./destinations.ts";
 import type { HeldVersion } from "./held-versions.ts";
+import { ownIdentity } from "./identity.ts";
 import { carriedScope } from "./plan-versions.ts";
 import type { Planning } from "./planning.ts";
 
@@ -84,7 +85,12 @@ function routesOf({ store, reader, row, lineages, plan }: Planning): Route[] {
     const { found, isIncomplete } = reader.destinationsOf(start);
     plan.waits ||= isIncomplete;
     const origins = reader.originsOf({ name: row.name, incarnation });
-    for (const target of found) {
+    // A rename of another document ends this one on the way, and its late edits are kept there.
+    const own = reader.following(ownIdentity(store, { name: row.name, incarnation })).destinationsOf(start);
+    const targets = new Map([...found, ...own.found].map((target) => [idOf(target), target]));
+    // Only another document may have been renamed from here.
+    targets.delete(idOf({ name: row.name, incarnation }));
+    for (const target of targets.values()) {
       const renamed = reader.originsOf(target);
       const isShared = renamed.length > 0 && origins.some((origin) => !renamed.includes(origin));
       const held = isShared ? heldBy(store, target) : clockOf;
