@@ -317,3 +317,23 @@ it("[LIN14] an erasure spares a document that shares a template with it, but not
   await heal();
   expect(await textOf(here, "board")).toBe("Title.Title.");
 });
+
+it("[LIN10] late edits keep their authors if another document was renamed away from their new name", async () => {
+  const { sites, heal } = await startSites(3);
+  const [renaming, other, late] = sites;
+  await append(renaming, "draft", "Early.", "ann");
+  await synced(...sites);
+  for (const site of [other, late]) await cut(site);
+  await renaming.rename("draft", "plan");
+  await append(other, "plan", "Other.", "bob");
+  await other.rename("plan", "archived");
+  await append(late, "draft", " Late.", "cyd");
+  await other.pauseLinks(false);
+  await synced(renaming, other);
+  await heal();
+  await settle(...sites);
+  const kept = await renaming.keptEdits();
+  const authors = await Promise.all(kept.map(({ name, id }) => renaming.authors(name, { root: "body", version: id })));
+  const runs = authors.flatMap((found) => found.runs).filter(({ text }) => text.includes("Late"));
+  expect(runs).toMatchObject([{ text: " Late.", by: "cyd" }]);
+});
