@@ -167,7 +167,7 @@ describe("the overview", () => {
     writeFileSync(folder, "not a folder");
     await write(peer, "note", "text");
     await expectText(page, '[data-card="Archive"]', "Failing");
-    await expectText(page, ".problems", "Check the store and its credentials");
+    await expectText(page, ".problems", "Check the store, its credentials");
     expect(await page.evaluate(lowContrast)).toEqual([]);
   });
 
