@@ -124,9 +124,11 @@ describe("a discarded patch that no peer has", () => {
   /** Collects the frames and the request bodies that pages send from now on. */
   function watchTraffic() {
     const bodies = [];
-    intercept((_url, body, send) => {
+    // A request that starts while the wire is cut may still get through.
+    intercept(async (_url, body, send) => {
+      const response = await send();
       bodies.push(body ?? "");
-      return send();
+      return response;
     });
     const frames = vi.spyOn(WebSocket.prototype, "send");
     onTestFinished(() => frames.mockRestore());
@@ -151,8 +153,7 @@ describe("a discarded patch that no peer has", () => {
       await until(() => pump.state.loaded && pump.state.storage === "ready");
       return { ...tab, pump };
     };
-    const reconnect = async ({ client, pumps, pump }) => {
-      const wasSent = watchTraffic();
+    const reconnect = async ({ client, pumps, pump }, wasSent = watchTraffic()) => {
       wire.mode = "up";
       client.reconnect();
       await until(() => pumps.state.saved && pump.state.saved);
@@ -188,13 +189,14 @@ describe("a discarded patch that no peer has", () => {
       if (when === "after a reload") tab.client.close();
       const openOther = { "after a reload": openList, "in another tab": openList, "in another editor": openTab }[when];
       const discarding = (await openOther?.()) ?? tab;
+      const wasSent = watchTraffic();
       await discarding.pumps.discard("pumps/1");
       if (when.endsWith("reload")) {
         discarding.client.close();
         tab = await openTab();
       }
       await until(() => dataOf(tab.pump).get("status") === "idle");
-      const wasSent = await reconnect(tab);
+      await reconnect(tab, wasSent);
       expect(await listedValues(peer)).toEqual(["typed by Ann"]);
       expect({ typed: wasSent("typed by Ann"), patched: wasSent(SECRET) }).toEqual({ typed: true, patched: false });
     },
