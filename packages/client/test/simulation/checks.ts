@@ -25,7 +25,7 @@ export async function checkChanges(world): Promise<void> {
     // A request that leaves in the millisecond of the discard was begun before it.
     const wasBeingSent = ledger.changeOf(word).sentAt === at;
     if (tab.isRunning && !wasBeingSent && recorded.includes(word))
-      world.report("undiscarded", name, `has the discarded ${word}`);
+      world.report("undiscarded", name, `has the discarded ${word}`, { word });
   }
   for (const { name, value, kind = "record" } of await sites.contents(0))
     world.log(`${name} ends with ${kind} [${wordsIn(value).join("")}]`);
@@ -216,7 +216,7 @@ export function checkWrites(world): void {
     // A document sends what it has taken by itself, and gives it back to its list.
     if (tab?.hasOpened(name)) continue;
     const [word] = words;
-    const carrying = writes.filter((write) => write.words.includes(word));
+    const carrying = writes.filter((write) => write.words.includes(word) && !write.tab?.hasOpened(name));
     if (carrying.length > 1 && writes.every((write) => write.name !== name || write.outcome === "saved"))
       world.report("repeated", name, `${word} was sent ${carrying.length} times`);
     if (!isTakenBack || carrying.some(({ outcome }) => outcome === "saved")) continue;

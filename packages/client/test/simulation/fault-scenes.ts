@@ -49,6 +49,17 @@ export const FAULT_SCENES = {
       "reload",
     ],
   },
+  "A discarded draft whose name was erased": {
+    "a refused draft is open as a document, and is discarded after an erasure": [
+      ["open", WHOLE_LIST],
+      "officePatch",
+      ["officeDelete", { pauseMs: 0 }],
+      ["openDocument", { pauseMs: 5_000 }],
+      ["mistype", { ...WHOLE_LIST, hasNote: false, pauseMs: 0 }],
+      "erase",
+      "discard",
+    ],
+  },
   "A file whose patch ends in another record": {
     "a record is renamed between picking a photo and saving": [
       "officePatch",

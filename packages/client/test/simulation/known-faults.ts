@@ -11,6 +11,7 @@ const KNOWN_FAULTS = {
   "A `null` for a record that the device never had": { kind: "unremoved", isMet: wasSentAsCreation },
   "A restore that removes the only copy of a conflict": { kind: "lost", isMet: hasRivalThatWasGivenBack },
   "A deleted draft that stays in its document": { kind: "undeleted", isMet: hasReturnedFromDocument },
+  "A discarded draft whose name was erased": { kind: "undiscarded", isMet: wasCreatedAgainBesideDocument },
   "A file whose patch ends in another record": { kind: "photo", isMet: wasSavedInLaterRecord },
   "A file of a record that two sites have renamed": { kind: "photo", isMet: hasMetTwoRenames },
   "A file of a record that only its open document has created at two sites": { kind: "photo", isMet: hasTwoOrigins },
@@ -51,6 +52,13 @@ function hasReturnedFromDocument(ledger, { name, word, deletion }): boolean {
   const isFurtherTyping = (one) =>
     isOfDevice(one) && one.isTyped && one.shown.includes(word) && !seen.includes(one.words[0]);
   return wasBeingSent || ledger.changes.some(isFurtherTyping);
+}
+
+/** The document has kept the creation that the list has replaced. */
+function wasCreatedAgainBesideDocument(ledger, { name, word, change }): boolean {
+  const isErased = ledger.erasures.some((erasure) => erasure.name === name && erasure.at >= change.at);
+  const isOutdated = ledger.writes.some(({ words, outcome }) => words.includes(word) && outcome === "outdated");
+  return isErased && isOutdated && ledger.savedInSessions.has(word);
 }
 
 /** Only a photo that was added before its patch has `pickedIn`. */
