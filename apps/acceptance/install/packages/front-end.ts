@@ -31,7 +31,9 @@ const APPLICATION = {
     export default { plugins: [vue(), svelte()] };`,
   "client.js": `import { connect } from "@yarrow/client";
     export const client = connect({ peers: [location.search.slice(1)], token: "ann", offline: "ann" });`,
-  "main.js": `import { addFile, uploads } from "@yarrow/client/files";
+  "main.js": `import { connect } from "@yarrow/client";
+    import { collection } from "@yarrow/client/collection";
+    import { addFile, uploads } from "@yarrow/client/files";
     import { mount } from "svelte";
     import { createApp } from "vue";
     import { client } from "./client.js";
@@ -43,7 +45,19 @@ const APPLICATION = {
       const id = addFile(client, "pumps/1", new File([new Uint8Array(500_000)], "seal.jpg"));
       uploads(client).subscribe(({ pending }) => pending[0].stored && resolve(id));
     });
-    // The limit only catches a hang.
+    const storedPump = () => new Promise((resolve) => {
+      const reader = connect({ peers: [], offline: "ann" });
+      collection(reader, "pumps/").subscribe(({ storage, records }) => {
+        if (storage !== "ready") return;
+        resolve(records[0]?.value);
+        reader.close();
+      });
+    });
+    // The limits only catch a hang.
+    window.untilStored = async (checked, end = Date.now() + 300_000) => {
+      while ((await storedPump())?.checked !== checked)
+        if (Date.now() > end) throw new Error("the offline copy lacks the change");
+    };
     window.bothShow = async (text, end = Date.now() + 300_000) => {
       while (![...document.querySelectorAll("div")].every((part) => part.textContent.includes(text))) {
         if (Date.now() > end) throw new Error("expected " + text + ", got " + document.body.textContent);
@@ -131,6 +145,8 @@ async function workOffline(tab: Tab, origin: string, peer: Peer): Promise<void> 
   ])
     await tab.evaluate(`(document.querySelector("#${part} button").click(), bothShow("Bilge: ${text}"))`);
   await tab.evaluate('bothShow("All saved")');
+  // The peer may have the change before the offline copy has.
+  await tab.evaluate("untilStored(false)");
 
   // The site answers every request with its page, as a captive portal does.
   await tab.goto(`${origin}/?/portal`);
