@@ -96,7 +96,8 @@ export function restoreBlocks(
   later: readonly Uint8Array[],
   remembered?: Remembered,
 ): RestoredBlocks | undefined {
-  const [blockIds, older] = [decodeIdSet(ids.blocks), decodeIdSet(ids.inside)];
+  const blockIds = decodeIdSet(ids.blocks);
+  const older = decodeIdSet(ids.inside);
   const { resolved = NONE, deletions: known } = remembered ?? {};
   const doc = loadDoc([...earlier, ...later.map(withoutDeletions)], new Uint8Array(), { gc: false });
   const blocks = rangesOf(blockIds).flatMap((range) => [...itemsIn(doc, range)]);

@@ -158,7 +158,9 @@ export class MarkdownStream implements RootStream {
   }
 
   #show(blocks: readonly RichNode[]): void {
-    const [doc, root, follower] = [this.#doc, this.#root, this.follower];
+    const doc = this.#doc;
+    const root = this.#root;
+    const { follower } = this;
     this.#size.accept(blocks, this.#reserve);
     let isCutOff = false;
     doc.transact((transaction) => {
