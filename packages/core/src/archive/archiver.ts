@@ -260,9 +260,9 @@ export class Archiver {
     const { keepMs, report } = this.#parts;
     const written = ({ bytes }: { readonly bytes: number }): void => report({ kind: "written", bytes });
     const hasChanged = (): boolean => {
-      const [last, before] = [this.#source.lastSequence(), this.#maintainedThrough];
-      this.#maintainedThrough = last;
-      return last !== before;
+      const before = this.#maintainedThrough;
+      this.#maintainedThrough = this.#source.lastSequence();
+      return this.#maintainedThrough !== before;
     };
     const onRound = (error?: unknown): void =>
       report({ kind: "maintenance", failure: error === undefined ? undefined : messageOf(error) });
