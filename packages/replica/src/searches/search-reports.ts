@@ -99,7 +99,7 @@ export class SearchReports {
     for (const id of affected) others.replace(id, [FURTHER_WRITERS]);
   }
 
-  /** Call it before the link of a peer that has left for good is closed. Those that it awaited report for themselves. */
+  /** Call it when a peer leaves permanently, before its link is closed. The writers that it awaited report on their own. */
   departed(link: Link): void {
     const { peerId } = link;
     if (this.#own === undefined || peerId === undefined) return;
