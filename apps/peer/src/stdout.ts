@@ -4,6 +4,7 @@
  * A reader that closes the pipe changes no verdict: the command finishes silently, with its own exit code. There are two
  * exceptions. A long listing ends at once (`endWithReader`), and a copy of data fails (`printCopy`).
  */
+import { setImmediate } from "node:timers/promises";
 import { EXIT_CODES } from "./exit-code.ts";
 
 let isEnding = false;
@@ -16,7 +17,8 @@ export async function print(chunk: string | Uint8Array): Promise<void> {
 
 /** Prints data that the reader is to keep. Errors: YARROW_BACKUP_FAILED if the reader has gone. */
 export async function printCopy(chunk: string | Uint8Array): Promise<void> {
-  if (await write(chunk)) return;
+  // A file or a fast reader takes each write at once. Without a turn of the event loop, Ctrl-C would go unnoticed.
+  if (await write(chunk)) return setImmediate();
   const { YarrowError } = await import("@yarrow/core/command");
   throw new YarrowError("YARROW_BACKUP_FAILED", "stdout was closed by its reader, so the output is incomplete");
 }

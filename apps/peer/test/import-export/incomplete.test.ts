@@ -94,6 +94,28 @@ test("[CLI336] a closed stderr changes no verdict, and a listing into a closed p
   expect(await noting.ended).toMatchObject({ code: 0, stdout: expect.stringContaining("merged 0 documents") });
 });
 
+test("[CLI332] a signal stops an export whose reader takes each line at once", LONG, async () => {
+  const data = temporaryFolder();
+  const peer = await startPeer({ data });
+  const doc = new Y.Doc();
+  doc.getText("text").insert(0, "text");
+  for (let index = 0; index < 20; index++) await peer.importUpdate(`notes/${index}`, Y.encodeStateAsUpdate(doc));
+  await peer.close();
+  const preload = join(temporaryFolder(), "stop-at-first-write.cjs");
+  writeFileSync(
+    preload,
+    `const { write } = process.stdout;
+    process.stdout.write = (...parts) => {
+      process.stdout.write = write;
+      process.kill(process.pid, "SIGTERM");
+      return process.stdout.write(...parts);
+    };`,
+  );
+  const command = launch(["export", "-", "--data", data], { variables: { NODE_OPTIONS: `--require ${preload}` } });
+  command.read();
+  expect(await command.ended).toMatchObject(INCOMPLETE);
+});
+
 test("[CLI334] an export and a repair do the readable spaces, and name the other", LONG, async () => {
   const original = temporaryFolder();
   // The copy from before `one` became a space must not be exported in its place.
