@@ -139,6 +139,9 @@ importers:
       '@types/node':
         specifier: 24.10.1
         version: 24.10.1
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
       rollup-plugin-sbom:
         specifier: 4.0.0
         version: 4.0.0(ajv-formats@3.0.1(ajv@8.20.0))(ajv@8.20.0)(rolldown@1.2.19)(vite@8.3.8(@types/node@24.10.1)(esbuild@0.28.2)(jiti@2.7.0)(yaml@2.9.1))

@@ -59,7 +59,7 @@ async function runOthers(): Promise<void> {
     YARROW_WRITES_SEED: values.seed,
     YARROW_WRITES_SEEDS: values.others,
   };
-  const isSeeded = new RegExp(`\\bseeds(Or)?\\(|env\\W+(${Object.keys(variables).join("|")})\\b`);
+  const isSeeded = new RegExp(`\\bseeds(Or|UpTo)?\\(|"fast-check"|env\\W+(${Object.keys(variables).join("|")})\\b`);
   const files = globSync("{packages,apps}/*/test/**/*.test.ts", { cwd: ROOT }).filter(
     (file) => file !== RECORDED && isSeeded.test(readFileSync(join(ROOT, file), "utf8")),
   );

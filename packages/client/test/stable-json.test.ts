@@ -88,5 +88,5 @@ it("[WEB201] the JSON equals toJSON() after any local and remote edits, and earl
     });
     for (const [json, expected] of results) expect(json).toEqual(expected);
   });
-  fc.assert(property, { seed: 1, numRuns: 50 });
+  fc.assert(property, { numRuns: 50 });
 });

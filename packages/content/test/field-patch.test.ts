@@ -54,7 +54,7 @@ it("gives a patch the same bytes with and without a Y.Doc, after any history", (
       if (wanted.update) parts = [...parts, wanted.update];
     }
   });
-  fc.assert(equal, { seed: 1, numRuns: 200 });
+  fc.assert(equal, { numRuns: 200 });
   expect(compared).toBeGreaterThan(200);
 });
 
@@ -72,7 +72,7 @@ it("gives the same bytes after sites have patched apart, and merged in any order
       sites[at] = wanted.update ? [...seen, wanted.update] : seen;
     }
   });
-  fc.assert(equal, { seed: 1, numRuns: 40 });
+  fc.assert(equal, { numRuns: 40 });
   expect(compared).toBeGreaterThan(100);
 });
 

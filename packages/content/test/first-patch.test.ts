@@ -71,7 +71,7 @@ describe("the first patch of a record", () => {
       expect(Buffer.from(found.update).toString("hex")).toBe(Buffer.from(wanted.update).toString("hex"));
       expect({ ...found, update: undefined }).toEqual({ ...wanted, update: undefined });
     });
-    fc.assert(equal, { seed: 1, numRuns: 300 });
+    fc.assert(equal, { numRuns: 300 });
   });
 
   it("has the same bytes at the limits", () => {

@@ -113,7 +113,7 @@ describe.each(Object.entries(WRITERS))("a shared write at a %s", (_, patch) => {
       for (const one of patches) patch(doc, one);
       expect(valueOf(doc)).toEqual(patches.reduce((value, one) => mergePatch(value, one), start));
     });
-    fc.assert(property, { seed: 1, numRuns: 60 });
+    fc.assert(property, { numRuns: 60 });
   });
 
   it("[REC3] derives other ids for another name, incarnation or root", () => {

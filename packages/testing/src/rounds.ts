@@ -17,9 +17,14 @@ export function seedsOr(fixed: number[]): number[] {
   return process.env["TEST_SEEDS"]?.match(/\d+/g)?.map(Number) ?? fixed;
 }
 
+/** 1, 2, 3 and so on up to `last`, even in a plain run, unless `TEST_SEEDS` names others. */
+export function seedsUpTo(last: number): number[] {
+  return seedsOr(Array.from({ length: last }, (_, index) => index + 1));
+}
+
 /** 1, 2, 3 and so on, one for each round, unless `TEST_SEEDS` names others. */
 export function seeds(inFullRun: number): number[] {
-  return seedsOr(Array.from({ length: rounds(inFullRun) }, (_, index) => index + 1));
+  return seedsUpTo(rounds(inFullRun));
 }
 
 /** The cases of a sweep, of which a plain run takes the first tenth. Put the most representative ones first. */

@@ -5,7 +5,7 @@ import { runInNewContext } from "node:vm";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
 import { mergeUpdates, separateWaiting } from "@yarrow/replica";
-import { LONG, rounds } from "@yarrow/testing/rounds";
+import { LONG, seeds } from "@yarrow/testing/rounds";
 import { ArchiveReader } from "../../src/archive/archive-reader.ts";
 import { Archiver } from "../../src/archive/archiver.ts";
 import { listContents, sourcesAt } from "../../src/archive/contents.ts";
@@ -117,7 +117,7 @@ it("[ARC16] dropping changes neither content nor fingerprint, before or after mi
     return { content, fingerprint, isWaiting: waiting !== undefined };
   };
   let withGaps = 0;
-  for (let seed = 1; seed <= rounds(400); seed++) {
+  for (const seed of seeds(400)) {
     const random = createRandom(seed);
     const docs = [1, 2, 3].map((clientID) => Object.assign(new Y.Doc(), { clientID }));
     const pick = () => docs[Math.floor(random() * docs.length)];

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import { editText } from "@yarrow/content/src/diff/edit-text.ts";
 
-const RUNS = { seed: 1, numRuns: 300 };
+const RUNS = { numRuns: 300 };
 
 function textWith(content: string): Y.Text {
   const text = new Y.Doc().getText("body");

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import * as Y from "yjs";
 import { toHex, type YarrowErrorCode } from "@yarrow/protocol";
-import { LONG } from "@yarrow/testing/rounds";
+import { LONG, seedsUpTo } from "@yarrow/testing/rounds";
 import { absorb } from "../../src/document/lattice/absorb.ts";
 import { compactUpdates } from "../../src/document/updates/compact.ts";
 import { contentDigest } from "../../src/document/values/content-digest.ts";
@@ -250,7 +250,7 @@ test(
   LONG,
   () => {
     let sweeps = 0;
-    for (let seed = 1; seed <= 40; seed++) {
+    for (const seed of seedsUpTo(40)) {
       const random = createRandom(seed * 31);
       const sites = scatter(random);
       const prints = () => new Set(sites.map((site) => toHex(toBytes(site.lattice.fingerprint))));

@@ -1,7 +1,7 @@
 import { expect, test, vi } from "vitest";
 import * as Y from "yjs";
 import { toHex } from "@yarrow/protocol";
-import { LONG } from "@yarrow/testing/rounds";
+import { LONG, seedsUpTo } from "@yarrow/testing/rounds";
 import { absorb } from "../../src/document/lattice/absorb.ts";
 import { contentDigest } from "../../src/document/values/content-digest.ts";
 import { doWork } from "../../src/work/do-work.ts";
@@ -68,7 +68,7 @@ test("a difference carries the delete set it is given, not that of its parts", (
 
 test("applying the difference to the document at any state vector gives the whole document", LONG, () => {
   let cutStructs = 0;
-  for (let seed = 1; seed <= 20; seed++) {
+  for (const seed of seedsUpTo(20)) {
     const random = createRandom(seed * 7);
     const { parts } = logOf(seed * 7);
     // What somebody holds who took part of the log, some clients' structs in large pieces.
@@ -115,7 +115,7 @@ test("a difference can start at any clock inside a struct", () => {
 
 test("compaction keeps the state vector, the delete set and the content, and never adds a delete", () => {
   let smaller = 0;
-  for (let seed = 1; seed <= 40; seed++) {
+  for (const seed of seedsUpTo(40)) {
     const { parts, lattice } = logOf(seed * 13);
     const deleteSet = lattice.encodeDeleteSet();
     const result = doWork({ kind: "compact", parts, deleteSet });

@@ -1,6 +1,7 @@
 /** Validating, cutting and merging work on bytes, and agree with the libraries that build the values. */
 import { expect, onTestFinished, test, vi } from "vitest";
 import * as Y from "yjs";
+import { seedsUpTo } from "@yarrow/testing/rounds";
 import { checkJson } from "../../src/document/encoding/check-json.ts";
 import { encodeDifference, mergeUpdates } from "../../src/document/updates/merge.ts";
 import { scanUpdate } from "../../src/document/encoding/scan-update.ts";
@@ -45,7 +46,7 @@ test("[DOC5] an overlapping update is validated, cut and merged without building
 });
 
 test("[DOC5] updates with overlaps and gaps merge in any order, as they do in Yjs", () => {
-  for (let seed = 1; seed <= 25; seed++) {
+  for (const seed of seedsUpTo(25)) {
     const random = createRandom(seed);
     const { updates } = randomSession(random, 3, 25);
     const withGaps = () => Y.mergeUpdates(updates.filter(() => random.chance(0.4)));

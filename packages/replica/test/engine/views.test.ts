@@ -2,7 +2,7 @@
 import type { Hello, ProcessId } from "@yarrow/protocol";
 import { decodeFrame, encodeFrame, encodeMessage } from "@yarrow/protocol";
 import { describe, expect, it } from "vitest";
-import { LONG, sweep } from "@yarrow/testing/rounds";
+import { LONG, seedsOr, sweep } from "@yarrow/testing/rounds";
 import { Cluster, Editor, peerIdOf } from "./cluster.ts";
 import {
   NOWHERE,
@@ -247,7 +247,7 @@ describe("shedding", () => {
 });
 
 describe("followers in a large cluster", () => {
-  it.each(sweep([7, 17, 19]))(
+  it.each(seedsOr([...sweep([7, 17, 19])]))(
     "[MEM23] a follower keeps two upstream links, including its configured peer, and none to other followers (%i)",
     (seed) => {
       const cluster = joined(11, { seed });

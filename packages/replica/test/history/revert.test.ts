@@ -1,7 +1,7 @@
 /** Going back: exact, small, and kind to what others write meanwhile. */
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { rounds } from "@yarrow/testing/rounds";
+import { seeds } from "@yarrow/testing/rounds";
 import { loadDoc } from "../../src/document/values/load-doc.ts";
 import { describeDoc, isLive } from "../../src/history/content-text.ts";
 import { revertUpdate } from "../../src/history/revert.ts";
@@ -41,9 +41,7 @@ function revertSame(then: readonly Uint8Array[], parts: readonly Uint8Array[], c
 }
 
 describe("a revert of random documents", () => {
-  const seeds = Array.from({ length: rounds(24) }, (_, i) => i + 1);
-
-  it.each(seeds)("[HIS8] restores every kind of content exactly, seed %i", (seed) => {
+  it.each(seeds(24))("[HIS8] restores every kind of content exactly, seed %i", (seed) => {
     const random = createRandom(seed);
     const { updates } = randomSession(random, 3, 40);
     const cut = random.below(updates.length + 1);
@@ -64,7 +62,7 @@ describe("a revert of random documents", () => {
     expect(content([...all, ...(undone === undefined ? [] : [undone])])).toBe(content(updates));
   });
 
-  it.each(seeds)(
+  it.each(seeds(24))(
     "[VER4] under derived client ids is exact and the same however the updates were merged, seed %i",
     (seed) => {
       const random = createRandom(seed);
@@ -80,20 +78,17 @@ describe("a revert of random documents", () => {
     },
   );
 
-  it.each(seeds.slice(0, rounds(12)))(
-    "[HIS9] re-creates a deleted document, replacing any current content, seed %i",
-    (seed) => {
-      const random = createRandom(seed);
-      const then = randomSession(random, 2, 30).updates;
-      const now = random.chance(0.3) ? [] : randomSession(random, 2, 15).updates;
-      const { update } = revertUpdate({ past: then, present: { incarnation: "other", parts: now }, clientId: 77 });
-      const reverted = update === undefined ? now : [...now, update];
-      expect(content(reverted)).toBe(content(then));
-      expect(shown(reverted)).toEqual(plain(then));
-      const clients = [...Y.decodeStateVector(Y.encodeStateVectorFromUpdate(update ?? Uint8Array.of(0, 0))).keys()];
-      expect(clients.filter((client) => client !== 77)).toEqual([]);
-    },
-  );
+  it.each(seeds(12))("[HIS9] re-creates a deleted document, replacing any current content, seed %i", (seed) => {
+    const random = createRandom(seed);
+    const then = randomSession(random, 2, 30).updates;
+    const now = random.chance(0.3) ? [] : randomSession(random, 2, 15).updates;
+    const { update } = revertUpdate({ past: then, present: { incarnation: "other", parts: now }, clientId: 77 });
+    const reverted = update === undefined ? now : [...now, update];
+    expect(content(reverted)).toBe(content(then));
+    expect(shown(reverted)).toEqual(plain(then));
+    const clients = [...Y.decodeStateVector(Y.encodeStateVectorFromUpdate(update ?? Uint8Array.of(0, 0))).keys()];
+    expect(clients.filter((client) => client !== 77)).toEqual([]);
+  });
 });
 
 describe("a revert with concurrent edits", () => {

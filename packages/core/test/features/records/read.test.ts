@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { LONG } from "@yarrow/testing/rounds";
+import { LONG, seedsOr } from "@yarrow/testing/rounds";
 import { checkWhere } from "../../../src/features/query/check-where.ts";
 import { ProjectionTable, removeProjection } from "../../../src/features/query/projection-table.ts";
 import { PROJECTED_DOCUMENT_BYTES_MAX } from "../../../src/features/query/query-limits.ts";
@@ -194,7 +194,7 @@ function editAtRandom(type, random) {
   else type.insert(random.pick([key, type.length]), [value]);
 }
 
-it.each([1, 2])(
+it.each(seedsOr([1, 2]))(
   "[BLK3] lists, `where` and `show` agree after concurrent, late and compacted edits (seed %i)",
   LONG,
   async (seed) => {
