@@ -7,8 +7,8 @@
  * counts, and a ring of followers cannot make each other look fresh.
  *
  * Invariants
- * 1. The reported lag is never below the true lag, to within half a round trip. It is reduced only by a beat on a whole
- *    link (`link-lag.ts`), after everything sent before that beat is committed.
+ * 1. The reported lag is never below the true lag, to within half the shortest round trip. It is reduced only by a
+ *    beat on a whole link (`link-lag.ts`), after everything sent before that beat is committed.
  * 2. A beat never touches the disk.
  * 3. A follower that receives no beats sends none, so its own followers see their lag grow.
  * 4. The writers in a metered link's last beat count as heard while the link is open. Its follower sends beats as

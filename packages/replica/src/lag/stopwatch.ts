@@ -17,9 +17,12 @@ export class Stopwatch {
   readonly #samples: Sample[] = [];
   #startedAt: number | undefined;
 
-  /** Adds a sample: the other stopwatch read `readMs` at some time between `askedAt` and `heardAt`. */
-  sample(askedAt: number, readMs: number, heardAt: number): void {
-    this.#samples.push({ roundTripMs: heardAt - askedAt, startedAt: (askedAt + heardAt) / 2 - readMs });
+  /**
+   * Adds a sample: the other stopwatch read `readMs` at some time between `askedAt` and `heardAt`. Time beyond the
+   * line's shortest round trip, `baseMs`, counts as the answer's wait in a queue, so it makes no message look younger.
+   */
+  sample(askedAt: number, readMs: number, heardAt: number, baseMs: number): void {
+    this.#samples.push({ roundTripMs: heardAt - askedAt, startedAt: askedAt + baseMs / 2 - readMs });
     if (this.#samples.length > SAMPLES_MAX) this.#samples.shift();
     const quickest = this.#samples.reduce((best, one) => (one.roundTripMs < best.roundTripMs ? one : best));
     this.#startedAt = quickest.startedAt;

@@ -405,7 +405,7 @@ export class Link {
     if (sentAt === undefined) return;
     this.outgoing.arrivedBefore(sentAt);
     this.beatPace.answered();
-    this.lag.stopwatch.sample(sentAt, stopwatchMs, now);
+    this.lag.stopwatch.sample(sentAt, stopwatchMs, now, this.line.baseMs);
   }
 
   /**
