@@ -184,7 +184,8 @@ export function assembleParts(options: PartsOptions) {
   const publisher: Publisher = new Publisher({ ...options, ...spreading, ...announcing });
   const evict = (name: string, detail: string): void => subscribers.quarantine(name, detail);
   const maintenance = assembleMaintenance(options, documents, links);
-  const repairs = new Repairs({ ...options, ...documents, ...maintenance, role, evict, suspect: (at) => lag.lost(at) });
+  const onDamage = { evict, confirmations: spreading.confirmations, suspect: (now: number) => lag.lost(now) };
+  const repairs = new Repairs({ ...options, ...documents, ...maintenance, ...onDamage, role });
   const quarantine: Quarantine = new Quarantine({ ...options, ...documents, ...maintenance, repairs, links });
   return {
     ...documents,

@@ -7,7 +7,8 @@
  * 2. A queried batch never grows, so an answer cannot confirm writes made after its query.
  */
 import type { Incarnation, PeerId } from "@yarrow/protocol";
-import { Contribution } from "../document/lattice/contribution.ts";
+import { Contribution, decodeContribution } from "../document/lattice/contribution.ts";
+import type { Lattice } from "../document/lattice/lattice.ts";
 import type { SubscriberId } from "../event.ts";
 
 /** One subscriber's edits in a batch, to be acknowledged when the batch is confirmed. */
@@ -22,7 +23,7 @@ export interface Wrote {
 
 export interface Batch {
   readonly number: number;
-  readonly contribution: Contribution;
+  contribution: Contribution;
   /** Each client's first clock in the batch, used to hide the batch from announced state vectors. */
   readonly starts: Map<number, number>;
   readonly wrote: Map<SubscriberId, Wrote>;
@@ -92,6 +93,13 @@ export class Account {
     const all = new Contribution();
     for (const batch of this.batches) all.join(batch.contribution);
     return all;
+  }
+
+  /** No peer may ever confirm edits that damage has destroyed here, so their batches wait for what is left instead. */
+  limitTo(intact: Lattice): void {
+    for (const batch of this.batches) {
+      if (!intact.covers(batch.contribution)) batch.contribution = decodeContribution(intact.encode());
+    }
   }
 
   /** Lowers a state vector so that it excludes all unconfirmed batches. */

@@ -22,6 +22,7 @@ import type { Incarnation, PeerId, ProcessId } from "@yarrow/protocol";
 import type { ReplicaConfig } from "../config.ts";
 import type { CopiesPolicy } from "./copies-policy.ts";
 import { encodeContribution } from "../document/lattice/contribution.ts";
+import type { Lattice } from "../document/lattice/lattice.ts";
 import { mergeUpdates } from "../document/updates/merge.ts";
 import type { Effect } from "../effect.ts";
 import type { SubscriberId } from "../event.ts";
@@ -145,6 +146,11 @@ export class Confirmations {
     if (account === undefined) return;
     for (const batch of account.batches) this.#unconfirmed.letGo(batch);
     this.#close(account);
+  }
+
+  /** Call when a damaged document has been rebuilt, and its authors are evicted. */
+  rebuilt(name: string, intact: Lattice): void {
+    this.#accounts.get(name)?.limitTo(intact);
   }
 
   /** Lowers a document's clocks so that they exclude unconfirmed edits. */

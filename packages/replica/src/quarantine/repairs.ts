@@ -9,6 +9,7 @@ import type { Role } from "@yarrow/protocol";
 import type { Catalog } from "../catalog/catalog.ts";
 import type { Entry } from "../catalog/entry.ts";
 import type { Compactor } from "../compaction/compactor.ts";
+import type { Confirmations } from "../copies/confirmations.ts";
 import { isMarkedLost, nextLossMark } from "../document/fences/fence-marks.ts";
 import { encodeFence } from "../document/fences/fence.ts";
 import type { Effect } from "../effect.ts";
@@ -27,6 +28,7 @@ export interface RepairsParts {
   readonly store: Store;
   readonly catalog: Catalog;
   readonly compactor: Pick<Compactor, "compact">;
+  readonly confirmations: Pick<Confirmations, "rebuilt">;
   readonly isolation: Isolation;
   readonly role: () => Role;
   readonly suspect: (now: number) => void;
@@ -83,7 +85,7 @@ export class Repairs {
 
   /** Call when nothing is staged. */
   wake(now: number): void {
-    const { catalog, isolation, emit, suspect, evict } = this.#parts;
+    const { catalog, confirmations, isolation, emit, suspect, evict } = this.#parts;
     for (const [name, detail] of isolation.takeUntold()) {
       evict(name, detail);
       emit({ type: "observe", fact: { kind: "document-failed", name, detail } });
@@ -93,6 +95,7 @@ export class Repairs {
       this.#due.delete(name);
       this.#note(name, detail, now);
       evict(name, `${detail} is damaged`);
+      isolation.guard(name, now, () => confirmations.rebuilt(name, catalog.entry(name, now).lattice));
       emit({ type: "observe", fact: { kind: "quarantined", name, detail } });
       suspect(now);
     }

@@ -415,6 +415,26 @@ describe("counted copies", () => {
   });
 });
 
+describe("an edit that damage destroys before any peer has it", () => {
+  it.each(["wait", "degrade"])("[COP5, COP6] does not hold up later edits with `%s`", (whenMissing) => {
+    const { cluster, a, session } = primary(0, { copies: 1, whenMissing, timeoutMs: 1_000 });
+    for (const text of ["kept", "lost"]) {
+      session().type(text);
+      cluster.run(2_000);
+    }
+    a.store.damage.log(a.store.lastSequence());
+    cluster.step(a, { type: "verify", request: 1, deep: true, timeoutMs: 5_000 });
+    cluster.run(1_000);
+    const b = cluster.add({ peers: [a.url] });
+    cluster.run(20_000);
+    expect(textOf(b, "n", cluster.now)).toBe("kept");
+    const writer = session().type("x");
+    cluster.run(100);
+    expect(writer.take().echoed).toBe(1);
+    expect(copiesOf(cluster, a)).toMatchObject({ state: "synchronous", waiting: { documents: 0 } });
+  });
+});
+
 describe("a deleted document", () => {
   it("[COP1] drops its edits that were waiting for copies", () => {
     const { cluster, a, session } = primary(0, { copies: 1 });
