@@ -5,7 +5,7 @@
 import { YarrowError } from "@yarrow/protocol";
 import type { ClusterId, DocumentKey } from "@yarrow/protocol";
 import { DamagedObjectError, ObjectGoneError } from "./object-errors.ts";
-import { KEEP_DELETED_KEY, logFrom, readAboutKey, readBaseKey, readLogKey } from "./keys.ts";
+import { isFromRetention, KEEP_DELETED_KEY, logFrom, readAboutKey, readBaseKey, readLogKey } from "./keys.ts";
 import type { BaseObject, LogObject } from "./keys.ts";
 import type { ObjectStore } from "./object-store/object-store.ts";
 
@@ -16,7 +16,7 @@ export interface Contents {
   readonly ids: readonly string[];
   /** The earliest time that can be restored. Undefined if no peer has finished its first full copy. */
   readonly sinceMs: number | undefined;
-  /** The markers that record that time. The oldest one applies. */
+  /** The markers that record that time. The oldest one applies, unless retention has written a later one. */
   readonly since: readonly { readonly key: string; readonly ms: number }[];
   /** Whether a peer that has or had `keepDeleted` has ever used the archive. */
   readonly keepsDeleted: boolean;
@@ -94,7 +94,9 @@ export async function listAbout(storage: ObjectStore, signal?: AbortSignal): Pro
       },
     );
   }
-  const sinceMs = since.length === 0 ? undefined : Math.min(...since.map(({ ms }) => ms));
+  // A slow peer's marker may arrive after another peer has expired more, and must not move the time back.
+  const retained = since.filter(({ key }) => isFromRetention(key)).map(({ ms }) => ms);
+  const sinceMs = since.length === 0 ? undefined : Math.max(Math.min(...since.map(({ ms }) => ms)), ...retained);
   return { clusterId: [...clusterIds][0], ids, sinceMs, since, keepsDeleted };
 }
 

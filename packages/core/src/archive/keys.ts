@@ -11,6 +11,7 @@
  *   about/cluster-ID                                         the cluster that owns the archive
  *   about/id-ID                                              tells this archive from another one in the same place
  *   about/since-TIME-PEER                                    the earliest time that can be restored
+ *   about/since-TIME-PEER_r                                  the same, once retention has moved it
  *   about/keep-deleted                                       bases must keep deleted content
  *
  * Times are ms since the Unix epoch, in 13 digits. WRITTEN is by the writer's clock; the others are arrival times of
@@ -33,6 +34,8 @@ export const REPLACED_KEPT_MS = 5 * 60_000;
 const TRACKED = "_m";
 /** Precedes `TRACKED` in the key of a log object that a merge has filled. */
 const FULL = "_f";
+/** Ends the key of a marker that retention has written. Releases before 0.15.0 accept it as part of PEER. */
+const RETAINED = "_r";
 export const NAME_HASH_DIGITS = 32;
 const MS_DIGITS = 13;
 const PEER_DIGITS = 12;
@@ -121,6 +124,10 @@ export class KeyMaker {
     return `about/since-${digits(ms)}-${this.peer}`;
   }
 
+  retainedSince(ms: number): string {
+    return `${this.since(ms)}${RETAINED}`;
+  }
+
   #own(mark = ""): string {
     return `${this.peer}-${this.#boot}${mark}${TRACKED}-${++this.#number}`;
   }
@@ -191,6 +198,11 @@ export function readManifestKey(key: string): number | undefined {
 /** Whether an object was written by a release that keeps manifests. */
 export function isTracked(key: string): boolean {
   return key.includes(`${TRACKED}-`);
+}
+
+/** Whether retention wrote a marker of the earliest time, and so may have deleted what came before. */
+export function isFromRetention(sinceKey: string): boolean {
+  return sinceKey.endsWith(RETAINED);
 }
 
 export function readAboutKey(key: string): {

@@ -26,7 +26,7 @@ export async function applyRetention(
   const newestOf = new Map(contents.bases.map(({ key, newestMs }) => [key, newestMs]));
   const sinceMs = Math.max(...bases.map(({ key }) => newestOf.get(key) ?? 0));
   // Advance the earliest restorable time first, so that no reader gets a partly deleted history.
-  await storage.put(keys.since(sinceMs), Buffer.from("\n"), signal);
+  await storage.put(keys.retainedSince(sinceMs), Buffer.from("\n"), signal);
   const before = contents.since.filter((since) => since.ms < sinceMs).map(({ key }) => key);
   await storage.remove(before, signal);
   // The pieces go first, so that the next turn repeats an interrupted removal.

@@ -7,12 +7,14 @@ import { unlessAborted } from "../../src/base/concurrency/unless-aborted.ts";
 import { afterDoing } from "../../src/archive/archive-erasures.ts";
 import { encodeObject } from "../../src/archive/archive-object.ts";
 import { ArchiveReader } from "../../src/archive/archive-reader.ts";
+import { Audit } from "../../src/archive/audit.ts";
 import { listContents } from "../../src/archive/contents.ts";
 import { eraseFrom } from "../../src/archive/erase-archived.ts";
 import { ErasureGuard } from "../../src/archive/erasure-guard.ts";
 import { takeInventory } from "../../src/archive/find-missing.ts";
 import { KeyMaker } from "../../src/archive/keys.ts";
 import { Maintenance } from "../../src/archive/maintenance.ts";
+import { writeManifest } from "../../src/archive/manifest.ts";
 import { removeUnusedPieces } from "../../src/archive/pieces.ts";
 import { readDocument } from "../../src/archive/read-archive.ts";
 import { AgingArchive, DAY_MS, HOUR_MS, save, signal } from "./aging-archive.ts";
@@ -70,6 +72,23 @@ async function eraseTwice(archive) {
 async function missingFrom({ storage }) {
   const { missing } = await takeInventory(storage, { allBases: true });
   return missing.map(({ key }) => key).filter((key) => key !== "manifest/");
+}
+
+/** Starts the archive's manifests, and returns a peer's audit. `losses` has the missing objects and the gaps. */
+async function auditOf(archive, peer = "dddddddddddd") {
+  const { storage } = archive;
+  const now = () => archive.nowMs;
+  const keys = new KeyMaker(peer, "01", now);
+  await writeManifest(storage, keys, { clusterId: "cluster" }, signal);
+  const audit = new Audit({ storage, keys, clusterId: "cluster", now });
+  const run = () => audit.run(new Set(), signal);
+  const losses = async () => {
+    await run();
+    const { missing, manifests } = await takeInventory(storage, { allBases: true });
+    return [...missing, ...manifests.gaps];
+  };
+  await run();
+  return { run, losses };
 }
 
 const WORK = [
@@ -265,6 +284,28 @@ it.each([
     expect(await archive.list(folder)).toMatchObject([{ key: expect.stringContaining("bbbbbbbbbbbb") }]);
   }
   expect(await readDocument(new ArchiveReader(archive.storage), "kept", Infinity)).toBeDefined();
+});
+
+it("[ARC70] retention that another peer overtakes does not move the earliest time back", async () => {
+  const archive = await archiveWithSecret();
+  const audit = await auditOf(archive);
+  await maintenanceOf(archive, { keepMs: 2 * DAY_MS }).turn(signal);
+  await archive.upload(save(new Y.Doc(), "more"));
+  const lastMs = archive.nowMs;
+  archive.nowMs += 2 * DAY_MS;
+  // The slow peer writes a second base, and then expires what the first includes. The other one sees both.
+  const storage = pausing(archive.storage, "put", "about/since-", () =>
+    maintenanceOf(archive, { peer: "bbbbbbbbbbbb", keepMs: DAY_MS }).turn(signal),
+  );
+  await maintenanceOf(archive, { storage, keepMs: DAY_MS }).turn(signal);
+  expect(await audit.losses()).toEqual([]);
+  expect(await listContents(archive.storage)).toMatchObject({ sinceMs: lastMs, log: [] });
+});
+
+it("the earliest time is that of the first full copy among several", async () => {
+  const { storage, keys } = new AgingArchive();
+  for (const ms of [1_000, 2_000]) await storage.put(keys.since(ms), Buffer.from("\n"));
+  expect(await listContents(storage)).toMatchObject({ sinceMs: 1_000 });
 });
 
 it("[ARC26] the pieces of an interrupted base are removed without a retention period too", async () => {
