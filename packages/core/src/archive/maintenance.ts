@@ -171,7 +171,11 @@ export class Maintenance {
       written(object);
     };
     await mergeLog(reader, keys, small, onWritten, signal, job);
-    if (job.mayHaveMissedNotes()) return reader.storage.remove(objects, signal);
+    if (job.mayHaveMissedNotes()) {
+      // An audit may have listed and named the new objects.
+      await writeManifest(reader.storage, keys, { retired: objects }, signal);
+      return reader.storage.remove(objects, signal);
+    }
     const retired = small.map(({ key }) => key);
     await writeManifest(reader.storage, keys, { objects, retired }, signal);
     for (const key of retired) this.#replaced.set(key, now());

@@ -308,6 +308,19 @@ it("the earliest time is that of the first full copy among several", async () =>
   expect(await listContents(storage)).toMatchObject({ sinceMs: 1_000 });
 });
 
+it("[ARC70] a discarded merge is no loss, although an audit has seen its object", async () => {
+  const archive = await archiveWithSecret();
+  const audit = await auditOf(archive);
+  const storage = pausing(archive.storage, "put", "log/", async (key, bytes) => {
+    await archive.storage.put(key, bytes);
+    archive.nowMs += 4 * DAY_MS;
+    await audit.run();
+  });
+  await maintenanceOf(archive, { storage }).turn(signal);
+  expect(await archive.list("log/")).toHaveLength(16);
+  expect(await audit.losses()).toEqual([]);
+});
+
 it("[ARC26] the pieces of an interrupted base are removed without a retention period too", async () => {
   const archive = await archiveWithSecret();
   await maintenanceOf(archive, { keepMs: 2 * DAY_MS }).turn(signal);
