@@ -48,10 +48,13 @@ export async function writeBase(
   const there = new Set([...contents.bases, ...contents.log].map(({ key }) => key));
   const held = (list: (base: Base) => readonly string[]): string[] =>
     sources.bases.flatMap(({ base }) => list(base)).filter((key) => there.has(key));
+  // Another peer may have merged log objects meanwhile. Manifests soon forget those, so listing them would report a loss.
+  const remaining = job.isSlow() ? new Set(await listKeys(storage, "log/", signal)) : there;
+  const included = sources.log.map(({ key }) => key).filter((key) => remaining.has(key));
   const base: Base = {
     documents: pieces.reduce((sum, { documents }) => sum + documents, 0),
     pieces,
-    log: [...new Set([...held(({ log }) => log), ...sources.log.map(({ key }) => key)])],
+    log: [...new Set([...held(({ log }) => log), ...included])],
     bases: [...new Set([...held(({ bases }) => bases), ...sources.bases.map(({ key }) => key)])],
   };
   const newest = [...sources.log, ...contents.bases].reduce((most, { newestMs }) => Math.max(most, newestMs), 0);

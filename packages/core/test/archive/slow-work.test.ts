@@ -91,6 +91,16 @@ async function auditOf(archive, peer = "dddddddddddd") {
   return { run, losses };
 }
 
+/** Another peer merges the log and removes the merged objects, and an audit drops them from the manifest. */
+async function mergeAndForget(archive, audit) {
+  const other = maintenanceOf(archive, { peer: "bbbbbbbbbbbb" });
+  for (let turn = 0; turn < 2; turn++) {
+    await other.turn(signal);
+    await audit.run();
+    archive.nowMs += 10 * MINUTE_MS;
+  }
+}
+
 const WORK = [
   { work: "a merge", keepMs: undefined, prefix: "log/" },
   { work: "a base", keepMs: DAY_MS, prefix: "piece/" },
@@ -319,6 +329,27 @@ it("[ARC70] a discarded merge is no loss, although an audit has seen its object"
   await maintenanceOf(archive, { storage }).turn(signal);
   expect(await archive.list("log/")).toHaveLength(16);
   expect(await audit.losses()).toEqual([]);
+});
+
+it("[ARC70] objects that another peer merges during a slow base are no loss", async () => {
+  const archive = await archiveWithSecret();
+  const audit = await auditOf(archive);
+  const storage = pausing(archive.storage, "put", "piece/", () => mergeAndForget(archive, audit));
+  await maintenanceOf(archive, { storage, keepMs: 2 * DAY_MS }).turn(signal);
+  expect(await listContents(archive.storage)).toMatchObject({ log: { length: 1 }, bases: { length: 1 } });
+  expect(await audit.losses()).toEqual([]);
+});
+
+it("[ARC70] an object that is deleted during a slow base is a loss", async () => {
+  const archive = await archiveWithSecret();
+  const audit = await auditOf(archive);
+  const [lost] = (await listContents(archive.storage)).log;
+  const storage = pausing(archive.storage, "put", "piece/", async () => {
+    await archive.storage.remove([lost.key]);
+    archive.nowMs += HOUR_MS;
+  });
+  await maintenanceOf(archive, { storage, keepMs: 2 * DAY_MS }).turn(signal);
+  expect(await audit.losses()).toMatchObject([{ fromMs: lost.oldestMs }]);
 });
 
 it("[ARC26] the pieces of an interrupted base are removed without a retention period too", async () => {
