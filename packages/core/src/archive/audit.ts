@@ -43,13 +43,19 @@ export interface AuditParts {
   readonly now: () => number;
 }
 
-/** All times in this class are on the performance clock. */
+/** The performance clock stops while the machine is suspended, and the wall clock may be set back, so an age needs both. */
+interface Moment {
+  readonly steadyMs: number;
+  readonly wallMs: number;
+}
+
+/** All times in this class, except moments, are on the performance clock. */
 export class Audit {
   readonly #parts: AuditParts;
   /** Objects that this peer wrote and no manifest names yet, with the time of writing. */
-  readonly #unrecorded = new Map<string, number>();
+  readonly #unrecorded = new Map<string, Moment>();
   /** Objects that this peer wrote and no audit has seen yet, with the time of writing. */
-  readonly #unseen = new Map<string, number>();
+  readonly #unseen = new Map<string, Moment>();
   /** The objects of the latest state at the last audit. Undefined if only the next audit can tell. */
   #needed: readonly string[] | undefined;
   #auditedAt = -Infinity;
@@ -71,8 +77,9 @@ export class Audit {
   }
 
   written(key: string): void {
-    this.#unrecorded.set(key, performance.now());
-    this.#unseen.set(key, performance.now());
+    const writtenAt = { steadyMs: performance.now(), wallMs: Date.now() };
+    this.#unrecorded.set(key, writtenAt);
+    this.#unseen.set(key, writtenAt);
     // Audits may fail for days while uploads succeed.
     if (this.#unseen.size > UNSEEN_MAX) {
       this.#unseen.delete(this.#unseen.keys().next().value!);
@@ -85,7 +92,7 @@ export class Audit {
   async record(signal: AbortSignal): Promise<void> {
     const keys = [...this.#unrecorded.keys()];
     // An older object may have been merged and forgotten by now. The next audit finds it in the listing if not.
-    const objects = keys.filter((key) => performance.now() - this.#unrecorded.get(key)! < MERGED_AFTER_MS);
+    const objects = keys.filter((key) => ageMs(this.#unrecorded.get(key)!) < MERGED_AFTER_MS);
     if (objects.length > 0) await writeManifest(this.#parts.storage, this.#parts.keys, { objects }, signal);
     for (const key of keys) this.#unrecorded.delete(key);
     this.#bucketFullAt = Math.max(this.#bucketFullAt, performance.now()) + RECORD_INTERVAL_MS;
@@ -142,7 +149,7 @@ export class Audit {
   /** New objects can be lost together with their manifest, as when the store's own disk was away. They are named again. */
   async #takeInventory(allBases: boolean, signal: AbortSignal): Promise<Inventory> {
     const { storage, keys } = this.#parts;
-    const isNew = (writtenAt: number): boolean => performance.now() - writtenAt < REPLACED_KEPT_MS;
+    const isNew = (writtenAt: Moment): boolean => ageMs(writtenAt) < REPLACED_KEPT_MS;
     const unseen = [...this.#unseen];
     const inventory = await takeInventory(storage, { allBases, signal });
     const named = new Set([...inventory.contents.log.map(({ key }) => key), ...inventory.manifests.objects]);
@@ -152,6 +159,10 @@ export class Audit {
     for (const [key] of unseen) this.#unseen.delete(key);
     return objects.length === 0 ? inventory : takeInventory(storage, { allBases, signal });
   }
+}
+
+function ageMs({ steadyMs, wallMs }: Moment): number {
+  return Math.max(performance.now() - steadyMs, Date.now() - wallMs);
 }
 
 function nextManifest(

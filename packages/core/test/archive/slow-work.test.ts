@@ -88,7 +88,7 @@ async function auditOf(archive, peer = "dddddddddddd") {
     return [...missing, ...manifests.gaps];
   };
   await run();
-  return { run, losses };
+  return { run, losses, written: (key) => audit.written(key), record: () => audit.record(signal) };
 }
 
 /** Another peer merges the log and removes the merged objects, and an audit drops them from the manifest. */
@@ -351,6 +351,22 @@ it("[ARC70] an object that is deleted during a slow base is a loss", async () =>
   await maintenanceOf(archive, { storage, keepMs: 2 * DAY_MS }).turn(signal);
   expect(await audit.losses()).toMatchObject([{ fromMs: lost.oldestMs }]);
 });
+
+it.each([{ isRecorded: true }, { isRecorded: false }])(
+  "[ARC70] an object that is merged while its writer is suspended is no loss (recorded: $isRecorded)",
+  async ({ isRecorded }) => {
+    const archive = await archiveWithSecret();
+    const clock = vi.spyOn(Date, "now").mockImplementation(() => archive.nowMs);
+    onTestFinished(() => clock.mockRestore());
+    const suspended = await auditOf(archive, archive.keys.peer);
+    const audit = await auditOf(archive);
+    const [{ key }] = await archive.list("log/");
+    suspended.written(key);
+    if (isRecorded) await suspended.record();
+    await mergeAndForget(archive, audit);
+    expect(await suspended.losses()).toEqual([]);
+  },
+);
 
 it("[ARC26] the pieces of an interrupted base are removed without a retention period too", async () => {
   const archive = await archiveWithSecret();
