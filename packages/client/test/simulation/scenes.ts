@@ -419,6 +419,23 @@ export const SCENES = {
     ["lines", { lines: [LAGGING, "up"], pauseMs: 0 }],
     ["open", { slot: 1, site: 1, pauseMs: 6_000 }],
   ],
+  "a document lacks a refused patch, and its record is renamed during the next one": [
+    "patch",
+    ["mistype", { status: "paid", pauseMs: 0 }],
+    "typeMistake",
+    ["patch", { pauseMs: 0 }],
+    ["rename", { target: "jobs/a/2" }],
+  ],
+  "a document lacks a refused patch, which is discarded together with the next one": [
+    "patch",
+    ["mistype", { status: "paid" }],
+    "openDocument",
+    "patch",
+    "discard",
+    "offline",
+    "type",
+    "online",
+  ],
 };
 
 export function sceneOf(title, seed) {

@@ -16,11 +16,14 @@
  * 8. An unsaved creation may yet become a record of its own, so it exchanges nothing with another record of its name. It
  *    takes nothing that a document has received, and gives nothing to a saved document that lacks it. A document that
  *    lacks it can be saved by itself, so only a deletion takes its edits.
+ * 9. A document is given an edit only if it can apply all of it. Yjs would keep the rest and send it with every state. The
+ *    edit that the rest depends on may be discarded or become a conflict, and a rule would then refuse the document for good.
  */
 import * as Y from "yjs";
 import { identifying } from "../../base/record-writers.ts";
 import type { OpenDocument } from "../../document/document.ts";
 import type { Feed } from "../feeds/feed.ts";
+import { isWhole } from "../loaded.ts";
 import { ORPHANED } from "../model/edit.ts";
 import type { Edit } from "../model/edit.ts";
 import { heirOf } from "../model/remake.ts";
@@ -119,7 +122,7 @@ export class DocumentBridge {
       const creates = !clients.size && !writersOf(base).length;
       // It could never apply the patch if the creation were discarded, and no peer would take its state then.
       if (!creates && creator !== undefined && !clients.has(creator)) continue;
-      if (update && (creates || sharesWriter(document, base))) adopt(document, update);
+      if (update && (creates || sharesWriter(document, base)) && canApply(document, update)) adopt(document, update);
     }
   }
 
@@ -277,4 +280,14 @@ export function adopt(document: OpenDocument, update: Uint8Array, saved?: Uint8A
   document.heard();
   document.publish({ loaded: true });
   if (saved) document.driver.handle({ type: "restart" });
+}
+
+/** Invariant 9. */
+function canApply({ doc }: OpenDocument, update: Uint8Array): boolean {
+  const copy = load(Y.encodeStateAsUpdate(doc));
+  // What the document is already waiting for says nothing about this update.
+  copy.store.pendingStructs = null;
+  copy.store.pendingDs = null;
+  Y.applyUpdate(copy, update);
+  return isWhole(copy);
 }
