@@ -153,7 +153,19 @@ export class Ledger {
   /** The name has no record at the peers, whose latest incarnation of it is given. A restore may have removed a later one. */
   ended(device, name, incarnation): void {
     const known = this.known(device, name);
-    for (const word of known) if ((this.served.get(`${name} ${word}`) ?? 0) <= incarnation) known.delete(word);
+    for (const word of known) {
+      if (this.#isDraft(word, incarnation)) continue;
+      if ((this.served.get(`${name} ${word}`) ?? 0) <= incarnation) known.delete(word);
+    }
+  }
+
+  /**
+   * Notes typing in a document that has no saved content, while the name has no record. It belongs to no record that has
+   * ended so far. `incarnation` is the name's latest.
+   */
+  noteDraft(change, incarnation): void {
+    const isUnsaved = (word) => this.changeOf(word).tab && !this.#saved().has(word);
+    if (incarnation % 2 === 0 && change.shown.every(isUnsaved)) change.draftAfter = incarnation;
   }
 
   /** Whether the device knows of an end of this name that comes after `incarnation`. */
@@ -237,6 +249,11 @@ export class Ledger {
     return new Set(this.writes.flatMap(({ outcome, words }) => (outcome === "saved" ? words : []))).union(
       this.savedInSessions,
     );
+  }
+
+  /** Whether the word still waits for its first record. No record of its name has begun or ended since it was typed. */
+  #isDraft(word, incarnation): boolean {
+    return this.changeOf(word).draftAfter === incarnation && !this.#saved().has(word) && !this.#isRemoved(word);
   }
 
   #isRemoved(word): boolean {

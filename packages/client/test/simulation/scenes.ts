@@ -436,6 +436,19 @@ export const SCENES = {
     "type",
     "online",
   ],
+  "a refused draft stays in its document for a while, and then gets a patch": [
+    ["open", { list: "all" }],
+    "typeMistake",
+    "calm",
+    ["patch", { list: "all" }],
+  ],
+  "a refused draft under the name of a deleted record stays for a while, and then gets a patch": [
+    ["open", { list: "all" }],
+    "recycle",
+    "typeMistake",
+    "calm",
+    ["patch", { list: "all" }],
+  ],
 };
 
 export function sceneOf(title, seed) {

@@ -363,7 +363,9 @@ function type(world, { id, name, ...step }, hours?: number): void {
   const shown = wordsIn(data.toJSON());
   const patch = { [`typed${id}`]: `<t${id}>`, ...(hours && { hours }) };
   tab.log(`types ${JSON.stringify(patch)} in ${name} (${state.connection}), and sees [${shown.join("")}]`);
-  world.ledger.add({ tab, name, patch, shown, isTyped: true }).promise = "memory";
+  const change = world.ledger.add({ tab, name, patch, shown, isTyped: true });
+  change.promise = "memory";
+  world.ledger.noteDraft(change, world.sites.latestIncarnation(name));
   doc.transact(() => {
     for (const [key, value] of Object.entries(patch)) data.set(key, value);
   });
