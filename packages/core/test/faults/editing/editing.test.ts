@@ -79,7 +79,7 @@ it.each(sweep(HIDING))(
   },
 );
 
-it.each(seedsOr(IS_FULL_RUN ? [1, 2] : [2]))(
+it.each(IS_FULL_RUN ? [1, 2] : [2])(
   "[FLT2] [CNF2] five users who type, format and undo while online cause no conflict (%i sites)",
   LONG,
   async (siteCount) => {

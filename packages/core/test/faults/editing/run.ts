@@ -23,6 +23,7 @@ export class EditingRun {
   readonly sites;
   readonly random;
   tabs = [];
+  hasExpiredHistory = false;
   readonly #trace = [];
   readonly #seed;
   readonly #print;
@@ -116,8 +117,10 @@ export class EditingRun {
     for (const name of this.names) shown.set(name, visibleIn(await copyAt(site.peer, name)));
     for (const { name, id, kind, text, by } of conflicts)
       this.#print?.(`    ${name} ${id} ${kind} by ${by}: ${JSON.stringify(text)}`);
+    // A preview takes removed objects from the history of the peer that answers.
+    const comparable = (conflict) => (this.hasExpiredHistory ? { ...conflict, changes: undefined } : conflict);
     const violations = [
-      ...(new Set(lists.map((list) => JSON.stringify(list))).size > 1
+      ...(new Set(lists.map((list) => JSON.stringify(list.map(comparable)))).size > 1
         ? [`disagreement: the peers list different conflicts: ${JSON.stringify(lists)}`]
         : []),
       ...this.words.violations(shown, conflicts),
@@ -219,6 +222,7 @@ async function fault(run, site) {
     for (const other of sites.all) if (other !== site) await cut(run, other);
   } else if (choice < 0.9) {
     run.note(`the history of ${site.label} expires`);
+    run.hasExpiredHistory = true;
     await sites.expireHistory(site);
   } else if (!site.isCut && sites.all.some((other) => other !== site && !other.isCut)) {
     run.note(`${site.label} loses its disk`);
