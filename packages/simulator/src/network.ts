@@ -4,8 +4,8 @@
  * unless one end has closed by then.
  *
  * In adversarial mode, frames between peers are also lost, duplicated and reordered, which TCP never does. A frame
- * with a fragment or about revocations is only lost together with its connection, because the protocol relies on
- * their order.
+ * with a fragment or about revocations is only lost together with its connection, and no later frame overtakes it,
+ * because the protocol relies on their order.
  */
 import { REVOCATIONS_ROUND, decodeFrame } from "@yarrow/protocol";
 import type { Message } from "@yarrow/protocol";
@@ -41,6 +41,8 @@ interface Item {
   readonly bytes: Uint8Array | undefined;
   readonly note: number;
   readonly code: number;
+  /** Set in adversarial mode if the frame must keep its place. */
+  readonly needsOrder?: boolean;
 }
 
 export interface NetworkOptions {
@@ -156,6 +158,8 @@ interface Way {
   readonly to: HostName;
   listener: Listener | undefined;
   lastArrival: number;
+  /** When the last frame that must keep its place arrives. No later frame arrives earlier. */
+  barrierAt: number;
   bytesWaiting: number;
   congested: boolean;
   /** Frames held back by a partition or a paused reader. */
@@ -207,17 +211,17 @@ export class Connection {
       this.#network.overhear?.(bytes, way.from, way.to);
     }
     const adversarial = this.#network.adversarial && this.betweenPeers;
-    const needsOrder = (): boolean => decodeFrame(bytes).some(reliesOnOrder);
+    const needsOrder = adversarial && decodeFrame(bytes).some(reliesOnOrder);
     if (adversarial && random.chance(0.01)) {
       // Fragments have no offsets, because TCP loses one only together with all that follow it.
-      if (needsOrder()) return this.#breakInFrame(way);
+      if (needsOrder) return this.#breakInFrame(way);
       counters.framesDropped++;
       this.#account(way, -bytes.length, side);
       return;
     }
     if (this.#breaksInFrame) return this.#breakInFrame(way);
-    const item = { bytes, note, code: 0 };
-    const isDisturbed = (): boolean => adversarial && random.chance(0.02) && !needsOrder();
+    const item = { bytes, note, code: 0, needsOrder };
+    const isDisturbed = (): boolean => adversarial && random.chance(0.02) && !needsOrder;
     this.#schedule(way, side, item, isDisturbed());
     if (isDisturbed()) {
       counters.framesDuplicated++;
@@ -296,10 +300,11 @@ export class Connection {
     }
     if (outOfOrder) {
       counters.framesReordered++;
-      arrival += this.#network.random.between(1, 400);
+      arrival = Math.max(arrival + this.#network.random.between(1, 400), way.barrierAt);
     } else {
       arrival = Math.max(arrival, way.lastArrival);
       way.lastArrival = arrival;
+      if (item.needsOrder) way.barrierAt = arrival;
     }
     timeline.at(arrival, () => {
       // What was under way when the connection broke is lost.
@@ -349,6 +354,7 @@ function createWay(from: HostName, to: HostName): Way {
     to,
     listener: undefined,
     lastArrival: 0,
+    barrierAt: 0,
     bytesWaiting: 0,
     congested: false,
     held: [],

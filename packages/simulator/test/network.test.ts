@@ -1,0 +1,40 @@
+/** The order that the simulated network keeps even in adversarial mode. */
+import { REVOCATIONS_ROUND, encodeFrame, encodeMessage } from "@yarrow/protocol";
+import { expect, test } from "vitest";
+import { Cluster } from "../src/cluster.ts";
+
+const ORDINARY = encodeFrame([encodeMessage({ type: "fragment-taken", transfer: 1 })]);
+const ABOUT_REVOCATIONS = encodeFrame([
+  encodeMessage({ type: "nodes-ask", round: REVOCATIONS_ROUND, paths: [""], sums: [] }),
+]);
+const CONNECTIONS = 2_000;
+const LATER_FRAMES = 20;
+
+/** For each connection, the positions of its frames in the order of arrival. Frame 0 is about revocations. */
+function arrivals(): number[][] {
+  const cluster = new Cluster({ seed: 1, adversarial: true, replicaConfig: {} });
+  const all = Array.from({ length: CONNECTIONS }, (_, index) => {
+    const arrived: number[] = [];
+    const connection = cluster.network.connect("office", `site-${index}`, true);
+    connection.listen(1, { frame: (_bytes, position) => arrived.push(position), closed: () => {} });
+    connection.send(0, ABOUT_REVOCATIONS, 0);
+    for (let position = 1; position <= LATER_FRAMES; position++) connection.send(0, ORDINARY, position);
+    return arrived;
+  });
+  cluster.run(60_000);
+  return all;
+}
+
+test("no frame overtakes one about revocations", () => {
+  expect(arrivals().filter((arrived) => arrived.indexOf(0) > 0)).toEqual([]);
+});
+
+test("other frames are lost, duplicated and reordered", () => {
+  const all = arrivals().filter((arrived) => arrived.includes(0));
+  const distinct = all.map((arrived) => [...new Set(arrived)]);
+  expect({
+    lost: distinct.some(({ length }) => length <= LATER_FRAMES),
+    duplicated: all.some((arrived) => new Set(arrived).size < arrived.length),
+    reordered: distinct.some((arrived) => arrived.some((position, index) => position < (arrived[index - 1] ?? 0))),
+  }).toEqual({ lost: true, duplicated: true, reordered: true });
+});
