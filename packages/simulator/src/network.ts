@@ -264,11 +264,15 @@ export class Connection {
     this.#breaksInFrame = true;
   }
 
-  #breakInFrame({ from, to }: Way): void {
+  #breakInFrame(way: Way): void {
     const { timeline, counters } = this.#network;
     counters.midFrameCuts++;
     this.#breaksInFrame = false;
-    timeline.after(Math.floor(this.#network.delay(from, to) / 2), () => this.break());
+    const breaksAt = timeline.now + Math.floor(this.#network.delay(way.from, way.to) / 2);
+    timeline.at(breaksAt, () => this.break());
+    // The frames that follow the lost one are lost too.
+    way.lastArrival = Math.max(way.lastArrival, breaksAt);
+    way.barrierAt = way.lastArrival;
   }
 
   /** Pauses or resumes a reader. Frames queue up while it is paused. */

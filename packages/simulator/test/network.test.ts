@@ -11,12 +11,13 @@ const CONNECTIONS = 2_000;
 const LATER_FRAMES = 20;
 
 /** For each connection, the positions of its frames in the order of arrival. Frame 0 is about revocations. */
-function arrivals(): number[][] {
+function arrivals({ breaksInFirst = false } = {}): number[][] {
   const cluster = new Cluster({ seed: 1, adversarial: true, replicaConfig: {} });
   const all = Array.from({ length: CONNECTIONS }, (_, index) => {
     const arrived: number[] = [];
     const connection = cluster.network.connect("office", `site-${index}`, true);
     connection.listen(1, { frame: (_bytes, position) => arrived.push(position), closed: () => {} });
+    if (breaksInFirst) connection.breakInNextFrame();
     connection.send(0, ABOUT_REVOCATIONS, 0);
     for (let position = 1; position <= LATER_FRAMES; position++) connection.send(0, ORDINARY, position);
     return arrived;
@@ -27,6 +28,10 @@ function arrivals(): number[][] {
 
 test("no frame overtakes one about revocations", () => {
   expect(arrivals().filter((arrived) => arrived.indexOf(0) > 0)).toEqual([]);
+});
+
+test("no frame arrives after one in which the connection broke", () => {
+  expect(arrivals({ breaksInFirst: true }).flat()).toEqual([]);
 });
 
 test("other frames are lost, duplicated and reordered", () => {
