@@ -76,6 +76,7 @@ export class Cluster {
     this.refusals = new Refusals(timeline, counters);
     const { ledger, authorship, deletions, monotony, copies, origins, refusals } = this;
     const fillings = new Fillings(() => this.peers);
+    this.network.duplicated = (bytes, from, to) => fillings.duplicated(bytes, from, to);
     const witnesses: Witness[] = [
       ledger,
       authorship,

@@ -61,6 +61,8 @@ export class Network {
   readonly traffic = new Traffic();
   /** Called for every frame between peers. */
   overhear: ((bytes: Uint8Array, from: HostName, to: HostName) => void) | undefined;
+  /** Called for every frame that is sent twice. */
+  duplicated: ((bytes: Uint8Array, from: HostName, to: HostName) => void) | undefined;
   /** One-way cuts: "from>to". */
   readonly #cuts = new Map<string, number>();
   readonly #delays = new Map<string, number>();
@@ -225,6 +227,7 @@ export class Connection {
     this.#schedule(way, side, item, isDisturbed());
     if (isDisturbed()) {
       counters.framesDuplicated++;
+      this.#network.duplicated?.(bytes, way.from, way.to);
       this.#account(way, bytes.length, side);
       this.#schedule(way, side, item, true);
     }

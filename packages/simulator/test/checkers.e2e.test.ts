@@ -1,5 +1,6 @@
 /** Each checker is given a violation and must report it. */
-import { ERASURE_STEP } from "@yarrow/protocol";
+import { ERASURE_STEP, EXPRESS_ROUND, encodeFrame, encodeMessage } from "@yarrow/protocol";
+import type { Message } from "@yarrow/protocol";
 import { contentDigest } from "@yarrow/replica";
 import * as Y from "yjs";
 import { describe, expect, test } from "vitest";
@@ -321,6 +322,28 @@ describe("initial sync", () => {
     scene.b.crash(0);
     scene.cluster.replaceDisk(scene.b);
     expect(() => fillings.filled(scene.b, "equal")).toThrow(/^fillings: peer-1 lets browsers in/);
+  });
+
+  const request: Message = { type: "nodes-ask", round: 1, paths: [""], sums: [] };
+  const answer: Message = { type: "nodes", round: 1, nodes: [], answered: 1 };
+  const repair: Message = { type: "documents", round: EXPRESS_ROUND, reply: true, documents: [], omitted: [] };
+
+  test.each([
+    { what: "its request", message: request, from: "peer-1", to: "peer-0", isExempt: true },
+    { what: "an answer to it", message: answer, from: "peer-0", to: "peer-1", isExempt: true },
+    { what: "a request to it", message: request, from: "peer-0", to: "peer-1", isExempt: false },
+    { what: "an answer to another peer", message: answer, from: "peer-0", to: "peer-2", isExempt: false },
+    { what: "a repair outside any round", message: repair, from: "peer-0", to: "peer-1", isExempt: false },
+  ])("a duplicate of $what exempts a new peer: $isExempt", ({ message, from, to, isExempt }) => {
+    const { scene } = withContent();
+    const fillings = new Fillings(() => scene.cluster.peers);
+    fillings.created(scene.b);
+    scene.b.crash(0);
+    scene.cluster.replaceDisk(scene.b);
+    fillings.duplicated(encodeFrame([encodeMessage(message)]), from, to);
+    const check = (): void => fillings.filled(scene.b, "equal");
+    if (isExempt) expect(check).not.toThrow();
+    else expect(check).toThrow(/^fillings: peer-1 lets browsers in/);
   });
 });
 

@@ -2,8 +2,11 @@
  * Checks initial sync. When a new peer starts accepting browsers because it has caught up, it must have everything that
  * one of the other peers had when it started.
  */
+import { EXPRESS_ROUND, decodeFrame } from "@yarrow/protocol";
+import type { Message } from "@yarrow/protocol";
 import type { Contribution } from "@yarrow/replica";
 import type { Disk } from "../disk.ts";
+import type { HostName } from "../network.ts";
 import type { SimulatedPeer } from "../peer.ts";
 import type { Witness } from "../witness.ts";
 import { violated } from "../witness.ts";
@@ -39,6 +42,19 @@ export class Fillings implements Witness {
     this.#owed.clear();
   }
 
+  /**
+   * Exempts a new peer that gets an answer of its own round twice, which cannot happen on a WebSocket. An answer names
+   * only its round, so the peer takes the second one for the answer to its next request, and skips those documents.
+   */
+  duplicated(frame: Uint8Array, from: HostName, to: HostName): void {
+    for (const peer of this.#owed.keys()) {
+      const isAffected =
+        (peer.place === from && decodeFrame(frame).some(isRequest)) ||
+        (peer.place === to && decodeFrame(frame).some(isAnswer));
+      if (isAffected) this.#owed.delete(peer);
+    }
+  }
+
   filled(peer: SimulatedPeer, because: string): void {
     const owed = this.#owed.get(peer) ?? [];
     this.#owed.delete(peer);
@@ -61,4 +77,13 @@ export function holds({ inspector }: Disk, { name, incarnation, reached }: Stand
   return (
     document.row.incarnation > incarnation || (document.row.incarnation === incarnation && document.covers(reached))
   );
+}
+
+function isRequest({ type }: Message): boolean {
+  return type === "nodes-ask" || type === "documents-ask" || type === "stream-ask";
+}
+
+function isAnswer(message: Message): boolean {
+  if (message.type === "documents") return message.reply && message.round !== EXPRESS_ROUND;
+  return message.type === "nodes" || message.type === "stream";
 }
