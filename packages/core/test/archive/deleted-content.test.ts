@@ -138,7 +138,7 @@ it("[ARC16] dropping changes neither content nor fingerprint, before or after mi
     expect(describe(updatesOf(second)), `seed ${seed}`).toEqual(describe(updatesOf(all)));
     if (expected.isWaiting) withGaps++;
   }
-  expect(withGaps).toBeGreaterThan(rounds(400) / 4);
+  expect(withGaps).toBeGreaterThan(seeds(400).length / 4);
 });
 
 it.each(["has", "had"])(
