@@ -124,7 +124,9 @@ export class Outline {
     // The outline does not know what lies between the origins of an element, which may be another site's equal one.
     const isElement = ({ id, content }: Y.Item): boolean =>
       !has(entries, id) && (content instanceof Y.ContentAny || content instanceof Y.ContentType);
-    if (traits.hasWrittenArrays && !isLive && items.some(isElement)) return false;
+    // Any broadcast counts as live. But a first element may have a rival that only the array's creator can recognize.
+    const isDoubtful = (item: Y.Item): boolean => !isLive || (item.origin === null && item.rightOrigin === null);
+    if (traits.hasWrittenArrays && items.some((item) => isElement(item) && isDoubtful(item))) return false;
     const repeats = rangesOf(ds).some(({ id }) => has(removed, id) && !has(entries, id));
     if (repeats && items.length > 0 && !isLive) return false;
     for (const { id, length } of rangesOf(ds)) if (length > 1 || !has(entries, id)) add(removed, id, length);

@@ -46,7 +46,7 @@ export class Preview {
     if (gone.length > 0) return undefined;
     const present = entryOf(plain.at(-1)?.value ?? parent, key)?.value;
     const current = present === undefined ? undefined : jsonOfStored(present);
-    const value = jsonOf(united(present, runs[0]!.trees[0]!, place.changes));
+    const value = jsonOf(united(present instanceof Y.Map ? current : present, runs[0]!.trees[0]!, place.changes));
     return compare(place.root!, [...path, place.field?.path.at(-1) ?? key], current, value);
   }
 

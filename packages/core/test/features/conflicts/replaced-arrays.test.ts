@@ -5,7 +5,7 @@ import * as Y from "yjs";
 import { seeds } from "@yarrow/testing/rounds";
 import { Random } from "../../faults/random.ts";
 import { startPeer } from "../../peers.ts";
-import { edit, offlineUser } from "./outage.ts";
+import { cut, edit, heal, offlineUser, split } from "./outage.ts";
 
 const STEPS = 14;
 const set = (position) => (doc) => applySharedPatch(doc, { position }, { name: "a", incarnation: 1 });
@@ -32,6 +32,39 @@ it.each(seeds(12))("[CNF12] an array has one user's value, or each value in it i
     expect(listed.every(isWritten), story).toBe(true);
     expect(isWritten(position) || listed.flat().length === position.length, story).toBe(true);
   }
+});
+
+it("[CNF12] first values are listed if one has reached the other's peer after an outage", async () => {
+  const peers = await split();
+  const [office, shop] = peers;
+  const patch = (fields) => (doc) => applySharedPatch(doc, fields, { name: "a", incarnation: 1 });
+  await edit(office, patch({ note: "first" }));
+  await heal(peers);
+  const user = await offlineUser(shop);
+  await cut(peers);
+  await edit(office, set([1, 2]));
+  await heal(peers);
+  // This search leaves the office an outline that has the array.
+  await edit(shop, patch({ owner: "Ann" }));
+  await heal(peers);
+  await user.send(set([3, 4]));
+  await heal(peers);
+  expect((await shop.conflicts()).map(({ value }) => value.join()).sort()).toEqual(["1,2", "3,4"]);
+});
+
+it("[CNF18] the preview of a hidden shared object keeps the other fields of the present one", async () => {
+  const peer = await startPeer();
+  await edit(peer, set([1, 2]));
+  const users = [await offlineUser(peer), await offlineUser(peer)];
+  for (const [at, field] of ["street", "town"].entries()) {
+    users[at].doc.clientID = at + 1;
+    await users[at].send((doc) => doc.getMap("data").set("address", new Y.Map([[field, "new"]])));
+  }
+  const [{ id, changes }] = await peer.conflicts();
+  expect(changes).toEqual([{ root: "data", path: ["address", "street"], value: "new" }]);
+  await peer.restoreConflict("a", id);
+  const { address } = (await peer.read("a", { format: "json", root: "data" })).content;
+  expect(address).toEqual({ street: "new", town: "new" });
 });
 
 /** Two users start from `[1, 2]`. Each write is the user's number and the array. */
