@@ -5,6 +5,7 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
+import { cut, heal, split } from "@yarrow/core/test/features/conflicts/outage.ts";
 import { patch, startClinics } from "@yarrow/core/test/features/moves/clinics.ts";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 import { settle, startPeer, until } from "@yarrow/core/test/peers.ts";
@@ -16,6 +17,7 @@ useIndexedDb();
 
 /** The faults without a scene in the simulation, each with the file and the title of its test. */
 const FAULT_TESTS = {
+  "One conflict that two disconnected sites restore": ["known-faults.test.ts", "† two sites restore one sale twice"],
   "Hidden content that is too large": ["document/hidden.test.ts", "hidden content is dropped if a peer refuses it"],
   "A refused draft that is discarded while it is open as a document": [
     "known-faults.test.ts",
@@ -64,6 +66,21 @@ it("† a discarded draft replaces a newer value", async () => {
   await settle(peer);
   expect(await stored(peer, "pumps/1")).toEqual({ note: "older", guest: "Bob" });
   expect((await peer.conflicts()).map(({ value }) => value)).toContain("newer");
+});
+
+it("† two sites restore one sale twice", async () => {
+  const peers = await split();
+  const sell = (peer, sales, principal) => peer.writeRecords([{ name: "bill", value: { sales } }], { principal });
+  await sell(peers[0], ["water"], "ann");
+  await heal(peers);
+  await cut(peers);
+  for (const [at, user] of ["ann", "bob"].entries()) await sell(peers[at], ["water", "tea"], user);
+  await heal(peers);
+  await cut(peers);
+  await sell(peers[1], ["water", "tea", "cake"], "bob");
+  for (const peer of peers) await peer.restoreConflict("bill", (await peer.conflicts({ name: "bill" }))[0].id);
+  await heal(peers);
+  expect((await stored(peers[0], "bill")).sales.toSorted()).toEqual(["cake", "tea", "tea", "tea", "water"]);
 });
 
 it("† late changes miss a moved document", async () => {
