@@ -130,9 +130,20 @@ function play(editor, kinds, hasTable, seed) {
       if (key === "p") elsewhere ??= copyOf(doc);
     }
   }
+  const typedBlocks = story.blocks
+    .map(({ sentences }) => sentences.map(({ id }) => id))
+    .filter((ids) => typed.some(({ id }) => ids.includes(id)));
   const changes = Array.from({ length: 1 + story.below(4) }, () => story.change());
   const { markdown } = story;
-  write(doc, markdown, { ...options, base });
+  try {
+    write(doc, markdown, { ...options, base });
+  } catch (error) {
+    // Dropping a sentence rewords its block, so EDT19 rejects the write if it also moves the rest.
+    const isDropped = (id) => !story.sentences.some((sentence) => sentence.id === id);
+    const isReworded = typedBlocks.some((ids) => ids.some(isDropped) && !ids.every(isDropped));
+    if (isReworded && error.message.includes("both moves and rewords")) return;
+    throw error;
+  }
 
   const context = () => `YARROW_WRITES_SEED=${seed} (${changes.join()})\n${read(base)}\n=== became\n${read(doc)}`;
   const expected = textblocksOf(parse(markdown)).map(({ textContent }) => textContent);

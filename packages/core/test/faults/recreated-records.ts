@@ -148,8 +148,9 @@ export class RecreatedRecords {
         conflict.changes?.map(({ current }) => current),
         conflict.value,
       );
-    // A deleted record comes back whole.
-    const restored = wasDeleted ? await recordAt(peer, conflict.name) : conflict.value;
+    // A deleted record comes back whole, and so does a removed object, whose other fields are in `changes`.
+    const listed = [conflict.value, conflict.changes?.map(({ value }) => value)];
+    const restored = wasDeleted ? await recordAt(peer, conflict.name) : listed;
     for (const value of valuesIn(restored)) this.#removed.delete(value);
   }
 
