@@ -9,7 +9,6 @@ import { EndedCheck } from "../ended/check.ts";
 import { StoredDocuments } from "../ended/documents.ts";
 import { FileCache } from "./cache.ts";
 import { Downloader } from "./downloader.ts";
-import { RESTORE_MS } from "./limits.ts";
 import { NamedFiles } from "./named-files.ts";
 import { RecordFiles } from "./record-files.ts";
 import { FileRequests } from "./requests.ts";
@@ -33,7 +32,7 @@ export function filesOf(client: ClientInternals): ClientFiles {
 
 function start(client: ClientInternals): ClientFiles {
   if (client.isClosed) throw clientClosed();
-  const store = client.storage && new FileStore(client.storage, client.forgotten, () => queue.scanIn(RESTORE_MS));
+  const store = client.storage && new FileStore(client.storage, client.forgotten, () => queue.connectionLost());
   const requests = new FileRequests(client);
   const cache = new FileCache(new Downloader(requests), store, client.forgotten, {
     writersOf: (name) => {

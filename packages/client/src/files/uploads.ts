@@ -8,6 +8,8 @@
  * 3. All tabs of the user send from the store. A file that is missing there counts as sent only if a tab has recorded a
  *    peer's answer, because the browser may have cleared the store.
  * 4. A file is announced to the other tabs before it is stored, so that none of them says `saved` once it is.
+ * 5. A file is reported as `stored` only if the present connection has written or listed it, because a connection is
+ *    also lost when the store is cleared.
  */
 import type { ClientError } from "../base/api.ts";
 import { identifying, recordWriters, unsavedCreations } from "../base/record-writers.ts";
@@ -21,6 +23,7 @@ import { acceptFile, detach, isReadable } from "./bytes.ts";
 import type { FileData } from "./bytes.ts";
 import type { FileCache } from "./cache.ts";
 import {
+  RESTORE_MS,
   SCAN_MS,
   SPARE_BYTES_MAX,
   SPARE_NATIVE_BYTES_MAX,
@@ -36,7 +39,10 @@ export interface Entry {
   file: UnsentFile;
   /** The content, if it is in memory. */
   blob?: Promise<FileData> | undefined;
+  /** Whether the store had it when it was last written or looked for. */
   isStored: boolean;
+  /** The number of the connection on which that write or scan began. */
+  connection?: number;
   /** Set while it is being stored. */
   storing?: Promise<void> | undefined;
   /** Set once it is sent or discarded. It stays listed until the store knows that. */
@@ -80,6 +86,8 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
   readonly #dropped = clientError("deleted", "the record of this file was deleted or discarded before a peer had it");
   /** When other tabs have announced the files that they are storing, by id. */
   readonly #announced = new Map<string, number>();
+  /** The number of the present connection to the store. */
+  #connection = 0;
   #expectsCopies = false;
   #storage: UploadsState["storage"];
   #scanError: ClientError | undefined;
@@ -307,8 +315,8 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
     for (const entry of entries)
       if (entry.file.isDropped) Object.assign(entry, { error: this.#dropped, isRefused: true });
     const earlier = this.state.pending;
-    const pending = entries.map(({ file: { name, id, filename, bytes }, isStored, error }) => {
-      return { name, id, filename, bytes, stored: isStored, error };
+    const pending = entries.map(({ file: { name, id, filename, bytes }, isStored, connection, error }) => {
+      return { name, id, filename, bytes, stored: isStored && connection === this.#connection, error };
     });
     const isSame = (now: (typeof pending)[number], index: number): boolean =>
       (["id", "name", "stored", "error"] as const).every((key) => now[key] === earlier[index]![key]);
@@ -320,6 +328,14 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
       storageError: storageError && (this.state.storageError ?? storageError),
     });
     this.emit("update");
+  }
+
+  /** The store may have been cleared. The next scan finds each file there, or stores it again. */
+  connectionLost(): void {
+    this.#connection++;
+    this.scanIn(RESTORE_MS);
+    // A listener may start a transaction, which is not allowed during this call.
+    queueMicrotask(() => this.changed());
   }
 
   /** An earlier scan that is due stays so. */
@@ -405,13 +421,16 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
   }
 
   #save(entry: Entry, blob: FileData, staysInMemory: boolean): void {
+    const connection = this.#connection;
     const settle = (storageError?: ClientError): void => {
       const isStored = !storageError;
       if (storageError && this.#client.isClosed && this.state.storage !== "failed")
         this.#client.storage!.noteLoss(storageError.cause, () => this.entries.has(entry.file.id) && !entry.leaving);
       if (isStored && !staysInMemory) entry.blob = undefined;
       if (isStored) this.#tabs!.post([entry.file.id, "stored"]);
-      Object.assign(entry, { isStored, storageError, storing: undefined });
+      // The scan that followed the loss may have passed over this write.
+      if (isStored && connection !== this.#connection) this.scanIn(RESTORE_MS);
+      Object.assign(entry, { isStored, connection, storageError, storing: undefined });
       this.changed();
     };
     entry.storing ??= this.#store?.addUnsent(entry.file, blob).then(
@@ -458,16 +477,19 @@ export class UploadQueue extends Store<UploadsState> implements Uploads {
     if (!store) return;
     const stored = [...this.entries.values()].filter(({ isStored }) => isStored);
     const startedAt = performance.now();
+    const connection = this.#connection;
     this.#finished.clear();
     const files = await store.listUnsent().catch((cause: unknown) => void (this.#scanError = storageFailed(cause)));
     if (files) this.#scanError = undefined;
     if (this.#client.isClosed) return;
     for (const file of files?.sort((a, b) => a.addedAt - b.addedAt) ?? []) {
       const entry = this.entries.get(file.id);
-      if (!entry && !this.#finished.has(file.id)) this.entries.set(file.id, { file, isStored: true, sent: 0 });
+      if (!entry && !this.#finished.has(file.id))
+        this.entries.set(file.id, { file, isStored: true, connection, sent: 0 });
       // Another tab may have identified the document, or begun the upload.
       else if (entry && !entry.storing) {
         entry.isStored = true;
+        entry.connection = connection;
         entry.file = mergeFiles(entry.file, file);
       }
     }
