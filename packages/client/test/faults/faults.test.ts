@@ -1,6 +1,7 @@
 /** The fault test of a device's storage; see README.md. */
 import { describe, expect, it } from "vitest";
 import { LONG, seeds } from "@yarrow/testing/rounds";
+import { PREVIOUS_RELEASE } from "../previous-release.ts";
 import { BACK_ENDS } from "./back-ends.ts";
 import { Device } from "./device.ts";
 import { runSteps } from "./steps.ts";
@@ -61,3 +62,17 @@ it("[WEB122] a page with only an outbox sends or reports an earlier visit's work
   expect(await device.verify()).toEqual([]);
   expect(device.ledger.owed()).toHaveLength(4);
 });
+
+it.each(["current", PREVIOUS_RELEASE])(
+  "[WEB122] a page of the %s client that is killed just after a clearing owes no file",
+  async (release) => {
+    const device = await new Device().start(BACK_ENDS.IndexedDB());
+    device.release = release;
+    const page = await workOffline(device);
+    await device.clear();
+    await device.until("storage stays busy", () => page.storage.isQuiet);
+    await device.tick(0);
+    page.kill();
+    expect(await device.verify()).toEqual([]);
+  },
+);
