@@ -5,6 +5,7 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
+import { MODELS, visit } from "@yarrow/core/test/features/conflicts/boards.ts";
 import { cut, heal, split } from "@yarrow/core/test/features/conflicts/outage.ts";
 import { patch, startClinics } from "@yarrow/core/test/features/moves/clinics.ts";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
@@ -18,6 +19,7 @@ useIndexedDb();
 /** The faults without a scene in the simulation, each with the file and the title of its test. */
 const FAULT_TESTS = {
   "One conflict that two disconnected sites restore": ["known-faults.test.ts", "† two sites restore one sale twice"],
+  "A `YKeyValue` field that is set back after a revert": ["known-faults.test.ts", "† a restore skips a field"],
   "Hidden content that is too large": ["document/hidden.test.ts", "hidden content is dropped if a peer refuses it"],
   "A refused draft that is discarded while it is open as a document": [
     "known-faults.test.ts",
@@ -81,6 +83,24 @@ it("† two sites restore one sale twice", async () => {
   for (const peer of peers) await peer.restoreConflict("bill", (await peer.conflicts({ name: "bill" }))[0].id);
   await heal(peers);
   expect((await stored(peers[0], "bill")).sales.toSorted()).toEqual(["cake", "tea", "tea", "tea", "water"]);
+});
+
+it("† a restore skips a field that has its value from before a revert", async () => {
+  const peers = await split();
+  const open = (peer, change?, client?) => visit(MODELS.YKeyValue, peer, "board", change, client);
+  await open(peers[0], (page) => page.add("box", 1));
+  const version = await peers[0].saveVersion("board", { label: "Empty" });
+  await open(peers[0], (page) => page.type("box", "Ann's"));
+  await peers[0].restoreVersion("board", version.id);
+  await heal(peers);
+  await cut(peers);
+  await open(peers[0], (page) => page.type("box", "Ann's"), 1);
+  await open(peers[1], (page) => page.set("box", 2), 2);
+  await heal(peers);
+  await open(peers[0]);
+  const [{ id, value }] = await peers[0].conflicts({ name: "board" });
+  await peers[0].restoreConflict("board", id);
+  expect([value.lines, await open(peers[0])]).toEqual([["Ann's"], [{ id: "box", x: 2, lines: [] }]]);
 });
 
 it("† late changes miss a moved document", async () => {
