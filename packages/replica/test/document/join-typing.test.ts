@@ -1,7 +1,7 @@
 import { congruential } from "@yarrow/testing/random";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { rounds, seeds } from "@yarrow/testing/rounds";
+import { seeds } from "@yarrow/testing/rounds";
 import { compactUpdates } from "../../src/document/updates/compact.ts";
 import { joinTyping } from "../../src/document/updates/join-typing.ts";
 import { scanUpdate } from "../../src/document/encoding/scan-update.ts";
@@ -47,7 +47,7 @@ describe("merging plain typing at the byte level", () => {
       expect(mine.length).toBeLessThanOrEqual(Y.mergeUpdates(updates).length);
       expect(stateAfter([base, mine])).toEqual(stateAfter([base, Y.mergeUpdates(updates)]));
     }
-    expect(joined).toBe(rounds(150));
+    expect(joined).toBe(seeds(150).length);
   });
 
   it("gives the same content as Yjs for full states and log rows", () => {

@@ -278,7 +278,7 @@ test(
       Y.applyUpdate(stored, mergeUpdates(sites[3]!.log));
       expect(visibleContent(stored), `seed ${seed}`).toEqual(contents[0]);
     }
-    expect(sweeps).toBeGreaterThan(30);
+    expect(sweeps).toBeGreaterThan(0.75 * seedsUpTo(40).length);
   },
 );
 

@@ -124,7 +124,7 @@ test("compaction keeps the state vector, the delete set and the content, and nev
     expect(contentDigest([result.snapshot], deleteSet), `seed ${seed}`).toBe(contentDigest(parts, deleteSet));
     if (result.snapshot.length < mergeUpdates(parts).length) smaller++;
   }
-  expect(smaller).toBeGreaterThan(30);
+  expect(smaller).toBeGreaterThan(0.75 * seedsUpTo(40).length);
 });
 
 test("compaction frees the space of deleted text, and merges typed characters", () => {

@@ -121,7 +121,8 @@ it.each(seeds(3))("[ROL4, ROL9, ROL11] seed %i: every acknowledged write survive
   const run = new Run(seed);
   const { cluster } = run;
   cluster.run(2_000);
-  for (let i = 0; i < STEPS; i++) run.step();
+  const hasMetAll = () => [run.refused, run.changes, run.restarts].every((count) => count > 0);
+  for (let i = 0; i < STEPS || (i < 4 * STEPS && !hasMetAll()); i++) run.step();
   run.heal();
   cluster.run(30_000);
   expect(cluster.peers.flatMap((peer) => peer.facts("reconciliation-stuck"))).toEqual([]);
@@ -146,5 +147,5 @@ it.each(seeds(3))("[ROL4, ROL9, ROL11] seed %i: every acknowledged write survive
     () => cluster.peers.every((peer) => textOf(peer, "last", cluster.now) === "x") && cluster.equal,
     30_000,
   );
-  expect([run.refused, run.changes, run.restarts].every((count) => count > 0)).toBe(true);
+  expect(hasMetAll()).toBe(true);
 });

@@ -56,7 +56,8 @@ describe("earlier states", () => {
       const instants: { readonly timeMs: number; readonly names: string[]; readonly content: Map<string, string> }[] =
         [];
       const counts = { compared: 0, gone: 0, deleted: 0 };
-      for (let turn = 0; turn < 220; turn++) {
+      const hasPrunedEnough = () => instants[20].timeMs < one.store.prunedThroughMs();
+      for (let turn = 0; turn < 220 || (turn < 440 && !hasPrunedEnough()); turn++) {
         const name = random.pick(NAMES);
         const peer = random.pick([one, two]);
         const key = `${name} ${peer === one ? 1 : 2}`;
