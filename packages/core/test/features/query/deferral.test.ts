@@ -154,7 +154,11 @@ it.for(seeds(2))("[QRY34] [ERA1] queries are current among writes and faults (se
   process.on("worker", onThread);
   onTestFinished(() => void process.off("worker", onThread));
   const data = temporaryFolder();
-  const peer = await startPeer({ data, query: true, indexes: ["word"], durability: "normal" });
+  const blamed = [];
+  const log = ({ message, fields }) => {
+    if (message.startsWith("updating the query projection failed") && fields.document) blamed.push(fields.document);
+  };
+  const peer = await startPeer({ data, query: true, indexes: ["word"], durability: "normal", log });
   const words = new Map<string, string>();
   const secrets = new Map();
   const anyWord = () => random.pick(["red", "green"]);
@@ -199,6 +203,8 @@ it.for(seeds(2))("[QRY34] [ERA1] queries are current among writes and faults (se
     await thread.terminate();
     await until(() => peer.status().query.state === "failing");
     schedulerOf(peer).advance(1_000);
+    // A document that the thread was reading when it died counts as unreadable until a rebuild (QRY11).
+    if (blamed.splice(0).length > 0) await peer.rebuildProjection();
   };
   const faults = [remove, rename, erase, () => peer.rebuildProjection(), () => schedulerOf(peer).advance(13_000)];
   for (let step = 1; step <= 120; step++) {
