@@ -1,6 +1,6 @@
 /** Setup that runs before every test file. Test files share a process, and processes share a compile cache. */
 import { flushCompileCache } from "node:module";
-import fc from "fast-check";
+import { configureGlobal } from "fast-check";
 import { afterEach, aroundAll, beforeAll, vi } from "vitest";
 import { keepThreads } from "@yarrow/core/test/warm-threads.ts";
 import { watchProcessState } from "./process-state.ts";
@@ -14,7 +14,7 @@ beforeAll(() => flushCompileCache());
 keepThreads();
 
 // Without a seed, a property test would try other values in each run, and CI could not be repeated.
-fc.configureGlobal({ seed: Number(process.env["TEST_SEED"] ?? 1) });
+configureGlobal({ seed: Number(process.env["TEST_SEED"] ?? 1) });
 
 // Otherwise a test that fails with fake timers on would leave them on for all later files.
 afterEach(() => void vi.useRealTimers());

@@ -49,7 +49,8 @@ it("[CNF12] first values are listed if one has reached the other's peer after an
   await heal(peers);
   await user.send(set([3, 4]));
   await heal(peers);
-  expect((await shop.conflicts()).map(({ value }) => value.join()).sort()).toEqual(["1,2", "3,4"]);
+  const listed: string[] = (await shop.conflicts()).map(({ value }) => value.join());
+  expect(listed.sort()).toEqual(["1,2", "3,4"]);
 });
 
 it("[CNF18] the preview of a hidden shared object keeps the other fields of the present one", async () => {

@@ -204,7 +204,7 @@ it.for(seeds(2))("[QRY34] [ERA1] queries are current among writes and faults (se
     await until(() => peer.status().query.state === "failing");
     schedulerOf(peer).advance(1_000);
     // A document that the thread was reading when it died counts as unreadable until a rebuild (QRY11).
-    if (blamed.splice(0).length > 0) await peer.rebuildProjection();
+    if (blamed.splice(0).length > 0) peer.rebuildProjection();
   };
   const faults = [remove, rename, erase, () => peer.rebuildProjection(), () => schedulerOf(peer).advance(13_000)];
   for (let step = 1; step <= 120; step++) {
