@@ -4,6 +4,7 @@ import { IS_FULL_RUN, LONG, sweep } from "@yarrow/testing/rounds";
 import { Revocations } from "../../src/features/revocations/revocations.ts";
 import { OPERATIONS } from "./operations.ts";
 import { Run, SHORT, runSeed } from "./run.ts";
+import { WAIT_MS } from "./sites.ts";
 
 const named = (name) => OPERATIONS.find((operation) => operation.name === name);
 
@@ -100,6 +101,32 @@ it.each(sweep([false, true]))(
     await expect(verified).resolves.toBeUndefined();
   },
 );
+
+it("[HOOK6] the check lets only a departed peer's event remain the last one", LONG, async () => {
+  const run = new Run(4);
+  const { sites, application } = run;
+  const [here, , there] = sites.all;
+  const report = async (site, operation, name) => {
+    await run.perform(named(operation), site, { group: "plain", name, other: name });
+    await application.mirror.flush(site.peer);
+  };
+  const verified = run.verify(async () => {
+    for (const name of ["a", "b"]) await report(here, "type", name);
+    await sites.restart(there, { ephemeral: { timeoutMs: WAIT_MS } });
+    await there.host.ready();
+    await run.heal();
+    await sites.cut(there);
+    for (const name of ["a", "b"]) await report(here, "delete", name);
+    await report(there, "type", "a");
+    application.mirror.expectDeparture(there.peer);
+    await report(there, "type", "b");
+    // The consumer stops before the link returns, as it does if the close wins that race.
+    await application.mirror.stop(there.peer);
+    await sites.depart(there);
+    await sites.restart(there);
+  });
+  await expect(verified).rejects.toThrow(/^mirror: the application has .* for plain\/a, and not undefined\nSteps:/);
+});
 
 it("[APP10] the check finds a revocation that peers do not apply", async () => {
   vi.spyOn(Revocations.prototype, "observe").mockImplementation(() => undefined);

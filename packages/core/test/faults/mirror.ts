@@ -9,6 +9,11 @@ export class Mirror {
   readonly excused = new Set();
   readonly #eventIds = new Set();
   readonly #consumers = new WeakMap();
+  readonly #departing = new WeakSet();
+  /** By name: every text that an event has reported, with undefined for a deletion. */
+  readonly #reported = new Map();
+  /** The documents whose last event came from a departing peer. */
+  readonly #lastFromDeparting = new Set();
 
   /** Like many receivers, the handler drops an event whose id it has seen. */
   async join(peer, prefix) {
@@ -18,8 +23,27 @@ export class Mirror {
       if (shown?.state === "alive") this.#rows.set(name, shown.roots.text?.value ?? "");
       else this.#rows.delete(name);
       this.#eventIds.add(id);
+      this.#reported.set(name, (this.#reported.get(name) ?? new Set()).add(this.#rows.get(name)));
+      if (this.#departing.has(peer)) this.#lastFromDeparting.add(name);
+      else this.#lastFromDeparting.delete(name);
     };
     this.#consumers.set(peer, await peer.consume("mirror", store, { prefix, debounceMs: 0 }));
+  }
+
+  /**
+   * Call it for an ephemeral peer that is cut off, and will close while it reconnects. Its events from now on may remain
+   * the last ones ("The hand-over" in docs/reference/fleets.md). Each final state must still be reported at some time.
+   */
+  expectDeparture(peer) {
+    this.#departing.add(peer);
+  }
+
+  flush(peer) {
+    return this.#consumers.get(peer).flush(undefined, { timeoutMs: WAIT_MS });
+  }
+
+  stop(peer) {
+    return this.#consumers.get(peer).stop();
   }
 
   /** A consumer reads new changes in its next turn, so an empty queue counts only if it stays empty. */
@@ -31,7 +55,7 @@ export class Mirror {
 
   async check(sites, names) {
     // The queues can look empty before the consumers have read a change that the other checks have just loaded.
-    await Promise.all(sites.all.map(({ peer }) => this.#consumers.get(peer).flush(undefined, { timeoutMs: WAIT_MS })));
+    await Promise.all(sites.all.map(({ peer }) => this.flush(peer)));
     await this.drain(sites);
     const [{ peer }] = sites.all;
     const alive = new Set(peer.documents({ prefix: sites.prefix }).map(({ name }) => name));
@@ -39,6 +63,7 @@ export class Mirror {
     for (const name of names) {
       const [stored, text] = [this.#rows.get(name), alive.has(name) ? await textAt(peer, name) : undefined];
       if (!text && this.excused.has(name)) continue;
+      if (this.#lastFromDeparting.has(name) && this.#reported.get(name).has(text)) continue;
       if (stored !== text) violations.push(`mirror: the application has ${stored} for ${name}, and not ${text}`);
     }
     return violations;

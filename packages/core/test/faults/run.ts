@@ -178,6 +178,7 @@ export function runDepartures(seed, departures) {
       await run.heal();
       run.note(`cut off ${site.label}`);
       await sites.cut(site);
+      run.application?.mirror?.expectDeparture(site.peer);
       for (const name of ["a", "b"]) await run.perform(OPERATIONS[0], site, { group: "plain", name, other: "c" });
       for (let step = 0; step < STEPS_BEFORE_DEPARTURE; step++) await randomOperation(run, 0);
       run.note(`${site.label} departs`);
