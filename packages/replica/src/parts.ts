@@ -182,10 +182,8 @@ export function assembleParts(options: PartsOptions) {
   const demotion: Demotion = new Demotion({ ...options, ...documents, links, filling, askDigest, searches });
   const announcing = { catalog, links, reconciler, lag, role, departure };
   const publisher: Publisher = new Publisher({ ...options, ...spreading, ...announcing });
-  const evict = (name: string, detail: string): void => subscribers.quarantine(name, detail);
   const maintenance = assembleMaintenance(options, documents, links);
-  const onDamage = { evict, confirmations: spreading.confirmations, suspect: (now: number) => lag.lost(now) };
-  const repairs = new Repairs({ ...options, ...documents, ...maintenance, ...onDamage, role });
+  const repairs = new Repairs({ ...options, ...documents, ...spreading, ...maintenance, subscribers, lag, role });
   const quarantine: Quarantine = new Quarantine({ ...options, ...documents, ...maintenance, repairs, links });
   return {
     ...documents,

@@ -14,9 +14,11 @@ import { isMarkedLost, nextLossMark } from "../document/fences/fence-marks.ts";
 import { encodeFence } from "../document/fences/fence.ts";
 import type { Effect } from "../effect.ts";
 import type { Isolation } from "./isolation.ts";
+import type { Lag } from "../lag/lag.ts";
 import type { Link } from "../links/link.ts";
 import { isRefilled } from "./lost-gate.ts";
 import { awaitsRefill, lacksLossMark } from "./lost.ts";
+import type { Subscribers } from "../step/subscribers.ts";
 import type { Store } from "../store.ts";
 
 /** Number of documents for which the time and cause of the damage are remembered. */
@@ -31,9 +33,9 @@ export interface RepairsParts {
   readonly confirmations: Pick<Confirmations, "rebuilt">;
   readonly isolation: Isolation;
   readonly role: () => Role;
-  readonly suspect: (now: number) => void;
-  /** Evicts the document's subscribers. They may have the lost content, and will send it when they reconnect. */
-  readonly evict: (name: string, detail: string) => void;
+  readonly lag: Pick<Lag, "lost">;
+  /** A damaged document's subscribers are evicted. They may have the lost content, and will send it when they reconnect. */
+  readonly subscribers: Pick<Subscribers, "quarantine">;
   readonly emit: (effect: Effect) => void;
 }
 
@@ -85,19 +87,19 @@ export class Repairs {
 
   /** Call when nothing is staged. */
   wake(now: number): void {
-    const { catalog, confirmations, isolation, emit, suspect, evict } = this.#parts;
+    const { catalog, confirmations, isolation, emit, lag, subscribers } = this.#parts;
     for (const [name, detail] of isolation.takeUntold()) {
-      evict(name, detail);
+      subscribers.quarantine(name, detail);
       emit({ type: "observe", fact: { kind: "document-failed", name, detail } });
     }
     for (const [name, detail] of catalog.damaged) {
       this.#proved.delete(name);
       this.#due.delete(name);
       this.#note(name, detail, now);
-      evict(name, `${detail} is damaged`);
+      subscribers.quarantine(name, `${detail} is damaged`);
       isolation.guard(name, now, () => confirmations.rebuilt(name, catalog.entry(name, now).lattice));
       emit({ type: "observe", fact: { kind: "quarantined", name, detail } });
-      suspect(now);
+      lag.lost(now);
     }
     catalog.damaged.clear();
     for (const name of this.#due) {
