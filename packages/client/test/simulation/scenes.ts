@@ -419,6 +419,21 @@ export const SCENES = {
     ["lines", { lines: [LAGGING, "up"], pauseMs: 0 }],
     ["open", { slot: 1, site: 1, pauseMs: 6_000 }],
   ],
+  "a typed draft is deleted offline, under a name whose earlier record the device never had": [
+    "offline",
+    "recycle",
+    "typeUnseen",
+    ["open", { list: "all" }],
+    ["delete", { list: "all" }],
+  ],
+  "a typed draft is deleted offline and created again, under a name whose earlier record the device never had": [
+    "offline",
+    "recycle",
+    "typeUnseen",
+    ["open", { list: "all" }],
+    ["delete", { list: "all" }],
+    ["patch", { list: "all" }],
+  ],
   "a document lacks a refused patch, and its record is renamed during the next one": [
     "patch",
     ["mistype", { status: "paid", pauseMs: 0 }],

@@ -16,7 +16,7 @@ import { withoutUndone } from "../model/changes.ts";
 import type { Change } from "../model/changes.ts";
 import { ORPHANED, snapshotOf } from "../model/edit.ts";
 import type { Edit, Refusal, Snapshot } from "../model/edit.ts";
-import { remakeAsNewRecord, remakeAsOrphan, remakeDeletion } from "../model/remake.ts";
+import { redirectDeletion, remakeAsNewRecord, remakeAsOrphan, remakeDeletion } from "../model/remake.ts";
 import type { Row } from "../model/row.ts";
 import { EMPTY_UPDATE, covers } from "../updates.ts";
 import { valueOf } from "../values.ts";
@@ -172,6 +172,12 @@ export class Edits {
     if (!edits.length) return;
     this.tellDropped(edits.slice(0, edits.findLastIndex(({ update }) => !update) + 1));
     void this.#remake(edits, remakeAsNewRecord(edits, this.savedSnapshotOf(edits[0]!.name)));
+  }
+
+  /** Called when a peer has saved the deletion of a draft. See `redirectDeletion` in `remake.ts`. */
+  redirect(deletion: Edit): void {
+    const redirected = redirectDeletion(deletion, this.savedSnapshotOf(deletion.name));
+    if (redirected && !this.#context.queue.hasRemoved(redirected.id)) void this.replace([], redirected);
   }
 
   /** See `remakeAsOrphan` in `remake.ts`. */

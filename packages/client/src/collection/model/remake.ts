@@ -19,6 +19,7 @@
 import { digest } from "lib0/hash/sha256";
 import { encodeUtf8 } from "lib0/string";
 import * as Y from "yjs";
+import { identifying } from "../../base/record-writers.ts";
 import { targetOf } from "../../wire/collection-protocol.ts";
 import { isSameJson } from "../json.ts";
 import type { JsonObject } from "../json.ts";
@@ -101,6 +102,18 @@ export function remakeDeletion(deletion: Edit, heir: Snapshot): Edit | undefined
   if (!writersOf(state).includes(heirOf(deletion.creator))) return undefined;
   const base = isSameJson(valueOf(state), valueOf(deletion.base)) ? state : EMPTY_UPDATE;
   return { ...deletion, ...source, base, id: `${deletion.id}+${heir.incarnation}` };
+}
+
+/**
+ * Applies a draft's deletion to the `saved` record, if a peer has put the draft into a later incarnation than the device had
+ * expected. The base stays, so a peer keeps as conflicts whatever else the record has. Returns undefined for any other record.
+ */
+export function redirectDeletion(deletion: Edit, saved: Snapshot): Edit | undefined {
+  const { state, ...source } = saved;
+  if (!state || saved.incarnation <= targetOf(deletion.incarnation)) return undefined;
+  const writers = new Set(writersOf(state));
+  if (!identifying(writersOf(deletion.base)).some((writer) => writers.has(writer))) return undefined;
+  return { ...deletion, ...source, id: `${deletion.id}+${saved.incarnation}`, refused: undefined };
 }
 
 /** A client id that the record has if it is created again. Files that were added before then find their record by it. */

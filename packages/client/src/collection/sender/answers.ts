@@ -59,6 +59,7 @@ export function applyAnswers(context: SenderContext, answers: readonly Answer[])
       case "remove":
         saved.push(...(present > targetOf(first.incarnation) ? shownEdits(step) : step.edits));
         if (step.skipsCreation) edits.tellDropped(step.edits);
+        if (step.mayEndNothing) remakes.push(() => edits.redirect(step.edits.at(-1)!));
         // The incarnation has never begun, so the edits of later ones would wait for its end forever.
         if (step.mayEndNothing && present <= targetOf(first.incarnation))
           remakes.push(() =>
