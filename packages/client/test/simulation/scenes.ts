@@ -434,6 +434,18 @@ export const SCENES = {
     ["delete", { list: "all" }],
     ["patch", { list: "all" }],
   ],
+  "a draft that its tab could not store is deleted, and a new tab sends only the deletion": [
+    "open",
+    ["open", { slot: 1 }],
+    "offline",
+    "recycle",
+    ["strikeStorage", { fault: "fail", passing: 0, calls: 30 }],
+    "patch",
+    ["delete", { slot: 1 }],
+    ["lines", { lines: [LAGGING, "down"] }],
+    ["lines", { lines: [LAGGING, "up"], pauseMs: 0 }],
+    ["open", { slot: 2, site: 1, pauseMs: 6_000 }],
+  ],
   "a document lacks a refused patch, and its record is renamed during the next one": [
     "patch",
     ["mistype", { status: "paid", pauseMs: 0 }],

@@ -5,7 +5,8 @@
  * Invariants
  *
  * 1. Any tab may send any edit, but only the tab that has made an edit joins later ones to it.
- * 2. An edit leaves the queue only on word that it was saved, replaced or discarded.
+ * 2. An edit leaves the queue only on word that it was saved, replaced or discarded. Such word of a draft's deletion
+ *    also counts for the edits that it has deleted.
  */
 import type { ClientError } from "../../base/api.ts";
 import { clientError } from "../../base/store.ts";
@@ -17,6 +18,7 @@ import type { Change } from "../model/changes.ts";
 import { ORPHANED, snapshotOf } from "../model/edit.ts";
 import type { Edit, Refusal, Snapshot } from "../model/edit.ts";
 import { redirectDeletion, remakeAsNewRecord, remakeAsOrphan, remakeDeletion } from "../model/remake.ts";
+import { isSameDocument } from "../model/row.ts";
 import type { Row } from "../model/row.ts";
 import { EMPTY_UPDATE, covers } from "../updates.ts";
 import { valueOf } from "../values.ts";
@@ -205,9 +207,13 @@ export class Edits {
     offline!.rows.noteWritten(written);
     for (const row of message.rows ?? [])
       if (rows.get(row.name) || rows.scopes.cover(row.name)) rows.accept(row, rows.scopes.clusterOf(row.name));
+    // The other tab lacks an edit that was never stored. Without its deletion, that edit would create the record again.
+    const deleted = removed.flatMap((id) => this.#deletedBy(id)).filter(({ id }) => !removed.includes(id));
+    this.tellDropped(deleted);
+    const ended = [...removed, ...deleted.map(({ id }) => id)];
     // This tab may be storing such an edit just now, after the other one has removed it.
-    const known = removed.filter((id) => queue.get(id));
-    for (const id of replaced ? [...removed, replaced] : removed) {
+    const known = ended.filter((id) => queue.get(id));
+    for (const id of replaced ? [...ended, replaced] : ended) {
       this.damaged.delete(id);
       queue.remove(id);
     }
@@ -220,6 +226,15 @@ export class Edits {
     // One tab may delete a draft while another creates it again. Whichever hears of the other deletes the new record.
     if (!added.update) this.#deleteHeir(added, queue.of(added.name));
     else if (own && !removed.includes(own.id)) this.#deleteHeir(own, [added]);
+  }
+
+  /** If `id` is that of a draft's deletion, the edits of the draft that it has seen. */
+  #deletedBy(id: string): Edit[] {
+    const { queue } = this.#context;
+    const deletion = queue.get(id);
+    if (!deletion || deletion.update || deletion.incarnation === targetOf(deletion.incarnation)) return [];
+    const ofDraft = queue.of(deletion.name).filter((edit) => isSameDocument(edit, deletion));
+    return ofDraft.filter(({ update, isHidden }) => update && !isHidden && covers(deletion.base, update));
   }
 
   #rememberDeletion(deletion: Edit): void {
