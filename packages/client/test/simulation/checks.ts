@@ -109,18 +109,29 @@ export async function checkGivenBack(world, copies, denied?): Promise<void> {
 function checkOrder(world, { name, value }): void {
   for (const mark of wordsIn(value.marks)) {
     const { patch, shown, unseenNote, mayBeUndone } = world.ledger.changeOf(mark);
-    if ("note" in patch && shown.includes(value.note))
+    if ("note" in patch && shown.includes(value.note) && !mayBeWrittenBack(world.ledger, name, value.note))
       world.report("reverted", name, `has ${value.note}, which its user had replaced with ${patch.note}`);
     if (unseenNote && unseenNote === value.note && !mayBeUndone)
       world.report("unremoved", name, `has ${value.note}, which a later null was to remove`, { word: mark });
   }
 }
 
+/** A discard beside a document writes the earlier value back, which may win over a colleague's. That is then a conflict. */
+function mayBeWrittenBack({ changes }, name, note): boolean {
+  const discarded = changes.filter((one) => one.name === name && one.mayBeUndone && "note" in (one.patch ?? {}));
+  return discarded.some(
+    ({ tab, seen }) => seen.has(note) && [tab, ...tab.device.slots].some((one) => one?.hasOpened(name)),
+  );
+}
+
 function checkDeletions(world, { name, value }): void {
   const { ledger } = world;
+  // A user who sets a field back writes its word again.
+  const isRewritten = (word) => ledger.changes.some((one) => one.patch?.discount === word && !one.words.includes(word));
+  const words = wordsIn(value).filter((word) => !isRewritten(word));
   for (const change of ledger.changes) {
     if (change.patch || change.name !== name || change.mayBeUndone || !ledger.isAcknowledged(change)) continue;
-    const word = wordsIn(value).find((one) => change.shown.includes(one) || change.draft?.includes(one));
+    const word = words.find((one) => change.shown.includes(one) || change.draft?.includes(one));
     if (word) world.report("undeleted", name, `has ${word}, which a user had deleted`, { word, deletion: change });
   }
 }
@@ -217,7 +228,9 @@ export function checkWrites(world): void {
     if (tab?.hasOpened(name)) continue;
     const [word] = words;
     const carrying = writes.filter((write) => write.words.includes(word) && !write.tab?.hasOpened(name));
-    if (carrying.length > 1 && writes.every((write) => write.name !== name || write.outcome === "saved"))
+    // A rename can bring the word into another name's refused write.
+    const related = [...carrying, ...writes.filter((write) => write.name === name)];
+    if (carrying.length > 1 && related.every(({ outcome }) => outcome === "saved"))
       world.report("repeated", name, `${word} was sent ${carrying.length} times`);
     if (!isTakenBack || carrying.some(({ outcome }) => outcome === "saved")) continue;
     // A value that is replaced loses its content, but its item would still compete for the field.
