@@ -10,6 +10,7 @@ export class FaultyStorage {
   /** The value of the option `storage`. */
   readonly backEnd;
   hasHung = false;
+  wasStruck = false;
   readonly #page;
   readonly #connections = new Set();
   /** The faults of the next calls. An empty entry lets a call pass. */
@@ -44,6 +45,7 @@ export class FaultyStorage {
   }
 
   strike(fault, passing, count): void {
+    this.wasStruck = true;
     this.#plan = [...Array(passing), ...Array(count).fill(fault)];
   }
 

@@ -107,7 +107,27 @@ export const FAULT_SCENES = {
       ["openDocument", { slot: 1 }],
     ],
   },
-  "A deletion at a site that has not heard of an erasure": {
+  "A patch of a record that no list shows, sent while the storage fails": {
+    "a record is deleted before the page that follows a failure of the storage": [
+      "open",
+      ["strikeStorage", { fault: "fail", passing: 1, calls: 100 }],
+      "patch",
+      "officeDelete",
+      "reload",
+    ],
+  },
+  "A deletion at a site that has not heard of an erasure or a rename": {
+    "a document brings the successor of a renamed record to an office that deletes it": [
+      "split",
+      ["officePatch", AT_SHOP],
+      ["rename", AT_SHOP],
+      ["open", AT_SHOP],
+      "patch",
+      "openDocument",
+      "type",
+      ["move", { site: 0, pauseMs: 6_000 }],
+      "officeDelete",
+    ],
     "a document brings a new record to an office that deletes it": [
       "officePatch",
       "split",

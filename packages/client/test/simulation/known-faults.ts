@@ -16,7 +16,14 @@ const KNOWN_FAULTS = {
   "A file of a record that two sites have renamed": { kind: "photo", isMet: hasMetTwoRenames },
   "A file of a record that only its open document has created at two sites": { kind: "photo", isMet: hasTwoOrigins },
   "One name that is open in two tabs at disconnected sites, after an erasure": { kind: "lost", isMet: isMixedByTabs },
-  "A deletion at a site that has not heard of an erasure": { kind: "undeleted", isMet: wasDeletedAtUnawareSite },
+  "A patch of a record that no list shows, sent while the storage fails": {
+    kind: "undeleted",
+    isMet: wasSentWithoutNote,
+  },
+  "A deletion at a site that has not heard of an erasure or a rename": {
+    kind: "undeleted",
+    isMet: wasDeletedAtUnawareSite,
+  },
 };
 
 /** A violation has its `kind` and `name`, the `word` that shows it, and the `deletion` that it has undone. */
@@ -89,7 +96,19 @@ function isMixedByTabs(ledger, { name, word }): boolean {
   return ledger.changes.some((one) => isNew(one) && hasMetOldRecord(one) && hasTwoTabs(one));
 }
 
-function wasDeletedAtUnawareSite(ledger, { name, change, deletion }): boolean {
+/** The page could not note in the store which record the patch went to, so a later page has made a new one of it. */
+function wasSentWithoutNote(ledger, { word, change: { tab, isBlind }, deletion }): boolean {
+  if (!isBlind || !tab.storage.wasStruck || deletion.tab?.device === tab.device) return false;
+  const saved = ledger.writes.filter(({ words, outcome }) => outcome === "saved" && words.includes(word));
+  const isLaterPage = (write) => write.at >= deletion.at && write.tab !== tab && write.tab.device === tab.device;
+  return saved.some((write) => write.at <= deletion.at && write.tab === tab) && saved.some(isLaterPage);
+}
+
+function wasDeletedAtUnawareSite(ledger, { name, word, change, deletion }): boolean {
   const isUnheard = (erasure) => erasure.at <= change.at && erasure.incarnation > deletion.incarnation;
-  return !!change.tab && ledger.erasures.some((erasure) => erasure.name === name && isUnheard(erasure));
+  const isErased = ledger.erasures.some((erasure) => erasure.name === name && isUnheard(erasure));
+  const isRenamed =
+    ledger.renames.some((rename) => rename.name === name && rename.at <= change.at) &&
+    ledger.arrivalsOf(word, name).some((incarnation) => incarnation > deletion.incarnation);
+  return !!change.tab && (isErased || isRenamed);
 }
