@@ -163,8 +163,10 @@ function showsAllOf(base: Uint8Array, state: Uint8Array): boolean {
 function hiddenIn(state: Uint8Array): (update: Uint8Array) => boolean {
   const removed = Y.decodeUpdate(state).ds;
   const invisible = Y.snapshot(load(state)).ds;
-  return (update) =>
-    Y.decodeUpdate(update).structs.some(({ id }) => Y.isDeleted(invisible, id) && !Y.isDeleted(removed, id));
+  // The edit that creates a nested object also has structs without content, which have lost to nothing.
+  const hasLost = (struct: Y.AbstractStruct): boolean =>
+    struct instanceof Y.Item && Y.isDeleted(invisible, struct.id) && !Y.isDeleted(removed, struct.id);
+  return (update) => Y.decodeUpdate(update).structs.some(hasLost);
 }
 
 /**

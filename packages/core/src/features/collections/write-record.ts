@@ -91,7 +91,7 @@ class RecordWrite {
   }
 
   async run(): Promise<WriteResult> {
-    const { name, incarnation, base, creator, cluster } = this.#write;
+    const { name, incarnation, base, cluster } = this.#write;
     const { store, synced } = this.#parts;
     const [target, edit] = [targetOf(incarnation), this.#edit];
     await synced();
@@ -113,12 +113,22 @@ class RecordWrite {
       return this.#write.delete ? this.#delete({ name, incarnation: target }) : SAVED;
     }
     // The ids of its nested objects are derived from the incarnation, so they would pass for those of the ended document.
-    if (hasEnded && creator !== undefined && !fenceOf(store.readDocument(name)).has(creator))
-      return { outcome: "outdated" };
+    if (hasEnded && this.#createsOtherRecord()) return { outcome: "outdated" };
     const latest = targetOf(present);
     this.#parts.conflicts.noteBase(name, this.#base);
     if ((await this.#addBase(latest)) && (await this.#submitEdit(edit, latest))) return SAVED;
     return this.#handOver();
+  }
+
+  /**
+   * Whether the write creates a record that no peer has had. The record's open document may have saved its typing without
+   * the creator's patch, so the ids of the user's other edits count too.
+   */
+  #createsOtherRecord(): boolean {
+    const { name, creator, client, clients = [client] } = this.#write;
+    if (creator === undefined) return false;
+    const fence = fenceOf(this.#parts.store.readDocument(name));
+    return ![creator, ...clients].some((one) => one !== undefined && fence.has(one));
   }
 
   /** The earlier documents of the name were lost with their cluster, so there is no deletion to wait for. */
