@@ -110,7 +110,10 @@ function checkOrder(world, { name, value }): void {
   for (const mark of wordsIn(value.marks)) {
     const { patch, shown, unseenNote, mayBeUndone } = world.ledger.changeOf(mark);
     if ("note" in patch && shown.includes(value.note) && !mayBeWrittenBack(world.ledger, name, value.note))
-      world.report("reverted", name, `has ${value.note}, which its user had replaced with ${patch.note}`);
+      world.report("reverted", name, `has ${value.note}, which its user had replaced with ${patch.note}`, {
+        word: mark,
+        replaced: value.note,
+      });
     if (unseenNote && unseenNote === value.note && !mayBeUndone)
       world.report("unremoved", name, `has ${value.note}, which a later null was to remove`, { word: mark });
   }
@@ -144,7 +147,7 @@ export async function checkErasedAtPeers(world): Promise<void> {
     const records = known.length > 0 ? await sites.records(site) : [];
     for (const { name, words } of known) {
       const word = wordsOf(records, name).find((one) => words.has(one));
-      if (word) world.report("returned", name, `has the erased ${word} at site ${site}`);
+      if (word) world.report("returned", name, `has the erased ${word} at site ${site}`, { word });
     }
   }
 }
@@ -154,7 +157,7 @@ export async function checkErasedEverywhere(world): Promise<void> {
   const atPeers = wordsOf(await world.sites.contents(0));
   for (const { name, words } of world.ledger.erasures.filter(({ isLost }) => !isLost)) {
     const returned = atPeers.find((word) => words.has(word) && !world.renamedWords.has(word));
-    if (returned) world.report("returned", name, `was erased, but the peers have ${returned}`);
+    if (returned) world.report("returned", name, `was erased, but the peers have ${returned}`, { word: returned });
     for (const device of world.devices) {
       const kept = device.storedWords().find((word) => words.has(word) && !atPeers.includes(word));
       if (kept) world.report("kept", name, `was erased, but the store of ${device.user} has ${kept}`);
