@@ -31,6 +31,18 @@ export const FAULT_SCENES = {
       ["move", { site: 1, pauseMs: 20_000 }],
     ],
   },
+  "A refused patch that two tabs change at once": {
+    "a tab removes a refused note while two tabs set the status back": [
+      "officePatch",
+      ["open", WHOLE_LIST],
+      ["open", { ...WHOLE_LIST, slot: 1 }],
+      "demote",
+      ["patch", { ...WHOLE_LIST, status: "done" }],
+      ["holdMessages", { delayMs: 500, pauseMs: 0 }],
+      ["removeNote", { ...WHOLE_LIST, pauseMs: 0 }],
+      ["patch", { ...WHOLE_LIST, slot: 1, hasNote: false }],
+    ],
+  },
   "A deleted draft that stays in its document": {
     "a draft is deleted while its corrected document is being sent": [
       ["open", WHOLE_LIST],
@@ -93,6 +105,16 @@ export const FAULT_SCENES = {
       ["open", { ...WHOLE_LIST, slot: 1 }],
       ["photograph", { ...UNLISTED, ...WHOLE_LIST, slot: 1 }],
       ["rename", UNLISTED],
+    ],
+  },
+  "A new record of which only the typing was saved, after a reload": {
+    "a reloaded page takes saved typing into a draft whose name is erased": [
+      ["mistype", { pauseMs: 50 }],
+      ["typeUnseen", { pauseMs: 200 }],
+      ["offline", { pauseMs: 0 }],
+      "reload",
+      "openDocument",
+      "erase",
     ],
   },
   "One name that is open in two tabs at disconnected sites, after an erasure": {

@@ -10,11 +10,16 @@ const UNDER_WAY_MS = 10_000;
 const KNOWN_FAULTS = {
   "A `null` for a record that the device never had": { kind: "unremoved", isMet: wasSentAsCreation },
   "A restore that removes the only copy of a conflict": { kind: "lost", isMet: hasRivalThatWasGivenBack },
+  "A refused patch that two tabs change at once": { kind: "reverted", isMet: wasTakenBackBesideOtherTab },
   "A deleted draft that stays in its document": { kind: "undeleted", isMet: hasReturnedFromDocument },
   "A discarded draft whose name was erased": { kind: "undiscarded", isMet: wasCreatedAgainBesideDocument },
   "A file whose patch ends in another record": { kind: "photo", isMet: wasSavedInLaterRecord },
   "A file of a record that two sites have renamed": { kind: "photo", isMet: hasMetTwoRenames },
   "A file of a record that only its open document has created at two sites": { kind: "photo", isMet: hasTwoOrigins },
+  "A new record of which only the typing was saved, after a reload": {
+    kind: "returned",
+    isMet: wasCreatedAgainByLaterPage,
+  },
   "One name that is open in two tabs at disconnected sites, after an erasure": { kind: "lost", isMet: isMixedByTabs },
   "A patch of a record that no list shows, sent while the storage fails": {
     kind: "undeleted",
@@ -26,7 +31,10 @@ const KNOWN_FAULTS = {
   },
 };
 
-/** A violation has its `kind` and `name`, the `word` that shows it, and the `deletion` that it has undone. */
+/**
+ * A violation has its `kind` and `name`, the `word` that shows it, and the `deletion` that it has undone or the `replaced`
+ * word that is back.
+ */
 export function knownFaultOf({ ledger }, violation): string | undefined {
   const facts = { ...violation, change: ledger.changeOf(violation.word) };
   const [title] =
@@ -46,6 +54,24 @@ function hasRivalThatWasGivenBack(ledger, { name, word, change }): boolean {
   const concurrent = rivals.filter((one) => one !== change && !one.seen.has(word) && !change.seen.has(one.patch.note));
   const givenBack = ledger.writes.filter((one) => one.name === name && one.at >= restoredAt && one.outcome === "saved");
   return concurrent.some(({ patch }) => givenBack.some(({ base }) => base.includes(patch.note)));
+}
+
+/** A tab that leaves out a field which was set back writes the rest of the refused patch under another client id. */
+function wasTakenBackBesideOtherTab(ledger, { name, change, replaced }): boolean {
+  const refused = ledger.changeOf(replaced);
+  if (!change.tab || refused.tab?.device !== change.tab.device) return false;
+  const [mark] = refused.words;
+  const carrying = ledger.writes.filter((one) => one.name === name && one.words.includes(mark));
+  const earlier = carrying.filter(({ at }) => at <= change.at);
+  if (earlier.length === 0 || earlier.some(({ outcome }) => outcome === "saved")) return false;
+  const copiesIn = ({ structs }) => structs.filter(({ content }) => content?.getContent().includes(mark));
+  const [original] = copiesIn(earlier.at(-1));
+  const later = carrying.filter(({ at }) => at > change.at).flatMap(copiesIn);
+  const wasRemade = later.some(({ id }) => id.client !== original?.id.client);
+  const shows = (one, other) => other.words.some((word) => one.shown.includes(word));
+  const isOfOtherTab = ({ tab }) => tab !== change.tab && tab?.device === change.tab.device;
+  const isRival = (one) => one.patch && shows(one, refused) && !shows(one, change) && !shows(change, one);
+  return wasRemade && ledger.changes.some((one) => one.name === name && isOfOtherTab(one) && isRival(one));
 }
 
 function hasReturnedFromDocument(ledger, { name, word, deletion }): boolean {
@@ -85,6 +111,13 @@ function hasTwoOrigins(ledger, { name, change }): boolean {
   const rename = ledger.renames.findLast((one) => one.name === change.name && one.target === name);
   const creations = ledger.sessionCreations.filter(({ word }) => rename?.words.includes(word));
   return new Set(creations.map(({ site }) => site)).size === 2;
+}
+
+/** The write does not name the client id under which the earlier page has typed. */
+function wasCreatedAgainByLaterPage(ledger, { word, change }): boolean {
+  if (!change?.isTyped || change.tab.isRunning || !ledger.savedInSessions.has(word)) return false;
+  const isOfLaterPage = ({ tab }) => tab !== change.tab && tab.device === change.tab.device;
+  return ledger.writes.some((one) => one.outcome === "outdated" && one.words.includes(word) && isOfLaterPage(one));
 }
 
 function isMixedByTabs(ledger, { name, word }): boolean {

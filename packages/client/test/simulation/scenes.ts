@@ -408,6 +408,18 @@ export const SCENES = {
     "mistype",
     ["delete", { slot: 1 }],
   ],
+  "only the typing of a refused draft is saved, and then erased": [
+    ["mistype", { hasNote: false, pauseMs: 50 }],
+    ["typeUnseen", { pauseMs: 200 }],
+    "offline",
+    "erase",
+  ],
+  "only the typing of a refused draft is saved, and then deleted": [
+    ["mistype", { hasNote: false, pauseMs: 50 }],
+    ["typeUnseen", { pauseMs: 200 }],
+    "offline",
+    "officeDelete",
+  ],
   "a tab's patch is refused after another tab has learned of the erasure": [
     "patch",
     ["patch", { status: "paid" }],
