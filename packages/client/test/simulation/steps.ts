@@ -365,6 +365,9 @@ function type(world, { id, name, ...step }, hours?: number): void {
   tab.log(`types ${JSON.stringify(patch)} in ${name} (${state.connection}), and sees [${shown.join("")}]`);
   const change = world.ledger.add({ tab, name, patch, shown, isTyped: true });
   change.promise = "memory";
+  // The typing joins the offline copy once that has loaded, and so is an edit of the document that it belongs to.
+  const known = world.ledger.known(tab.device, name);
+  if (!state.loaded) change.appliedTo.push(...tab.device.storedWords().filter((word) => known.has(word)));
   world.ledger.noteDraft(change, world.sites.latestIncarnation(name));
   doc.transact(() => {
     for (const [key, value] of Object.entries(patch)) data.set(key, value);
