@@ -6,6 +6,8 @@ const AT_SHOP = { site: 1 };
 const WHOLE_LIST = { list: "all" };
 /** No tab has a list of this name, or an outbox, unless a step opens one. */
 const UNLISTED = { name: "jobs/b/1", list: "team", hasOutbox: false };
+/** The ids of nested objects depend on the name. Under this one, the second record's marks win over the first's. */
+const ONLY_MARKS = { name: "jobs/b/1", hasNote: false };
 
 export const FAULT_SCENES = {
   "A `null` for a record that the device never had": {
@@ -29,6 +31,16 @@ export const FAULT_SCENES = {
       "offline",
       ["restore", AT_SHOP],
       ["move", { site: 1, pauseMs: 20_000 }],
+    ],
+    "a document merges the successor of a renamed record into it, at a shop that is then restored": [
+      ["officePatch", ONLY_MARKS],
+      "split",
+      ["rename", ONLY_MARKS],
+      ["open", WHOLE_LIST],
+      ["patch", ONLY_MARKS],
+      ["move", { site: 1, pauseMs: 6_000 }],
+      ["openDocument", ONLY_MARKS],
+      ["restore", { site: 1, pauseMs: 20_000 }],
     ],
   },
   "A refused patch that two tabs change at once": {

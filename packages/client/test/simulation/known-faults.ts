@@ -3,6 +3,7 @@
  * violation is the one that its row describes. `fault-scenes.ts` shows them all.
  */
 import { targetOf } from "../../src/wire/collection-protocol.ts";
+import { wordsIn } from "./words.ts";
 
 /** A session's request that has left before a deletion was answered arrives within this time. */
 const UNDER_WAY_MS = 10_000;
@@ -47,13 +48,29 @@ function wasSentAsCreation(ledger, { change }): boolean {
   return change.isCreation && ledger.firstFaultAt <= change.sentAt;
 }
 
+/** A list gives a record back as the base of a write, and an open document sends it again in a session. */
 function hasRivalThatWasGivenBack(ledger, { name, word, change }): boolean {
   const restoredAt = ledger.restoreTimes.find((at) => at >= change.at);
-  if (change.patch.note !== word || restoredAt === undefined) return false;
-  const rivals = ledger.changes.filter((one) => one.name === name && one.patch?.note && one.at <= restoredAt);
-  const concurrent = rivals.filter((one) => one !== change && !one.seen.has(word) && !change.seen.has(one.patch.note));
+  if (restoredAt === undefined) return false;
   const givenBack = ledger.writes.filter((one) => one.name === name && one.at >= restoredAt && one.outcome === "saved");
-  return concurrent.some(({ patch }) => givenBack.some(({ base }) => base.includes(patch.note)));
+  return rivalsOf(ledger, word, change, restoredAt).some((rival) => {
+    const sent = ledger.sessionWrites.filter((one) => one.word === rival);
+    const wasSentAgain = sent.some(({ at }) => at <= restoredAt) && sent.some(({ at }) => at > restoredAt);
+    return wasSentAgain || givenBack.some(({ base }) => base.includes(rival));
+  });
+}
+
+/** The concurrent words that can hide this one. Marks compete only if two incarnations have each made their object. */
+function rivalsOf(ledger, word, change, until): string[] {
+  const { name, patch } = change;
+  const others = ledger.changes.filter((one) => one !== change && one.name === name && one.patch && one.at <= until);
+  const isConcurrent = (one) => one.patch.note && !one.seen.has(word) && !change.seen.has(one.patch.note);
+  if (patch.note === word) return others.filter(isConcurrent).map((one) => one.patch.note);
+  if (!wordsIn(patch.marks).includes(word)) return [];
+  const recordOf = (mark) => targetOf(ledger.arrivalsOf(mark, name)[0]);
+  const isMergedFromLaterRecord = (mark) =>
+    recordOf(mark) > recordOf(word) && ledger.arrivalsOf(mark, name).map(targetOf).includes(recordOf(word));
+  return others.flatMap((one) => wordsIn(one.patch.marks)).filter(isMergedFromLaterRecord);
 }
 
 /** A tab that leaves out a field which was set back writes the rest of the refused patch under another client id. */

@@ -21,6 +21,8 @@ export class Ledger {
   firstFaultAt = Infinity;
   /** The sessions that have brought content to a site which had no document of that name. */
   readonly sessionCreations = [];
+  /** The words that sessions have sent to a site, each with its time. */
+  readonly sessionWrites = [];
   /** The photos that were added before their patch. */
   readonly #picked = [];
   /** The writes that peers have answered, each with its tab and outcome. */
@@ -121,6 +123,7 @@ export class Ledger {
   arrivedInSession(word, site, incarnation): void {
     const { name } = this.changeOf(word);
     this.arrived([word], name, incarnation);
+    this.sessionWrites.push({ word, at: now() });
     if (incarnation % 2 === 0) this.sessionCreations.push({ word, site });
   }
 
