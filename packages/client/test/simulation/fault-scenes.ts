@@ -73,6 +73,18 @@ export const FAULT_SCENES = {
       "reload",
     ],
   },
+  "A deleted draft in two tabs, under a name that was used before": {
+    "two tabs without the right to write patch a deleted record's name, and one deletes the draft": [
+      "recycle",
+      "demote",
+      "open",
+      ["open", { slot: 1 }],
+      ["patch", { pauseMs: 100 }],
+      ["holdMessages", { delayMs: 3_000 }],
+      ["patch", { slot: 1, pauseMs: 3_500 }],
+      ["delete", { slot: 1 }],
+    ],
+  },
   "A discarded draft whose name was erased": {
     "a refused draft is open as a document, and is discarded after an erasure": [
       ["open", WHOLE_LIST],

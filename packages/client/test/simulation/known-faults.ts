@@ -13,6 +13,10 @@ const KNOWN_FAULTS = {
   "A restore that removes the only copy of a conflict": { kind: "lost", isMet: hasRivalThatWasGivenBack },
   "A refused patch that two tabs change at once": { kind: "reverted", isMet: wasTakenBackBesideOtherTab },
   "A deleted draft that stays in its document": { kind: "undeleted", isMet: hasReturnedFromDocument },
+  "A deleted draft in two tabs, under a name that was used before": {
+    kind: "undeleted",
+    isMet: wasDeletedInEarlierIncarnation,
+  },
   "A discarded draft whose name was erased": { kind: "undiscarded", isMet: wasCreatedAgainBesideDocument },
   "A file whose patch ends in another record": { kind: "photo", isMet: wasSavedInLaterRecord },
   "A file of a record that two sites have renamed": { kind: "photo", isMet: hasMetTwoRenames },
@@ -102,6 +106,25 @@ function hasReturnedFromDocument(ledger, { name, word, deletion }): boolean {
   const isFurtherTyping = (one) =>
     isOfDevice(one) && one.isTyped && one.shown.includes(word) && !seen.includes(one.words[0]);
   return wasBeingSent || ledger.changes.some(isFurtherTyping);
+}
+
+/** A tab has moved a patch past the name's ended record, but the deletion is still sent for that ended record. */
+function wasDeletedInEarlierIncarnation(ledger, { name, word, change, deletion }): boolean {
+  const device = deletion.tab?.device;
+  if (!device || change.tab?.device !== device) return false;
+  const isOfDevice = (one) => one.name === name && one.tab?.device === device;
+  const writes = ledger.writes.filter(isOfDevice);
+  const carrying = writes.filter(({ words }) => words.includes(word));
+  const creation = carrying.find(({ outcome }) => outcome === "saved");
+  if (!change.isCreation || !creation || creation.at < deletion.at) return false;
+  const wasDenied = writes.some(({ outcome, at }) => outcome === "denied" && at >= change.at && at <= creation.at);
+  const savedEarlier = writes.filter(({ outcome, at }) => outcome === "saved" && at < deletion.at);
+  const isUnsaved = ({ words }) => !savedEarlier.some((write) => write.words.includes(words[0]));
+  const isOfOtherTab = (one) => one.patch && one.tab !== change.tab && one.at <= deletion.at && isUnsaved(one);
+  const deletions = writes.filter(({ isDeletion, at }) => isDeletion && at >= deletion.at);
+  const isForEarlierRecord = ({ incarnation }) => targetOf(incarnation) < targetOf(creation.incarnation);
+  const hasMissed = deletions.length > 0 && deletions.every(isForEarlierRecord);
+  return wasDenied && hasMissed && ledger.changes.filter(isOfDevice).some(isOfOtherTab);
 }
 
 /** The document has kept the creation that the list has replaced. */

@@ -127,11 +127,11 @@ export class Ledger {
     if (incarnation % 2 === 0) this.sessionCreations.push({ word, site });
   }
 
-  judged(tab, { name, base, update, delete: isDeletion }, outcome): void {
+  judged(tab, { name, incarnation, base, update, delete: isDeletion }, outcome): void {
     const structs = update ? Y.decodeUpdate(Buffer.from(update, "base64")).structs : [];
     const passedOn = update || isDeletion ? [] : wordsInBase64(base);
     const content = { structs, passedOn, words: wordsInBase64(update), base: wordsInBase64(base) };
-    this.writes.push({ tab, name, outcome, isDeletion, at: now(), ...content });
+    this.writes.push({ tab, name, incarnation, outcome, isDeletion, at: now(), ...content });
   }
 
   /** The words that the device has tried to give back under this name, and that the rule has refused. */
