@@ -104,6 +104,14 @@ export const FAULT_SCENES = {
       "rename",
       "savePhoto",
     ],
+    "a photo is added to the stored copy of a deleted record, behind a patch that waits for the peer": [
+      "officePatch",
+      "open",
+      "close",
+      "officeDelete",
+      ["patch", { pauseMs: 70 }],
+      "photograph",
+    ],
   },
   "A file of a record that two sites have renamed": {
     "a photo waits while two sites rename its record": [

@@ -134,9 +134,18 @@ function wasCreatedAgainBesideDocument(ledger, { name, word, change }): boolean 
   return isErased && isOutdated && ledger.savedInSessions.has(word);
 }
 
-/** Only a photo that was added before its patch has `pickedIn`. */
-function wasSavedInLaterRecord(ledger, { word, change: { name, photo } }): boolean {
-  return ledger.arrivalsOf(word, name).some((incarnation) => targetOf(incarnation) > photo.pickedIn);
+/**
+ * Only a photo that was added before its patch has `pickedIn`. One that is added with its patch stays with the record that
+ * the list shows, while the patch follows an earlier one that still waits for the peer's record.
+ */
+function wasSavedInLaterRecord(ledger, { word, change }): boolean {
+  const { name, photo, tab, shown, at } = change;
+  const recordsOf = (one) => ledger.arrivalsOf(one, name).map(targetOf);
+  const isLaterThan = (record) => recordsOf(word).some((one) => one > record);
+  if (photo.pickedIn !== undefined) return isLaterThan(photo.pickedIn);
+  const earlier = ledger.changes.slice(0, ledger.changes.indexOf(change));
+  const isWaiting = (one) => one.tab === tab && one.name === name && one.isBlind && one.sentAt >= at;
+  return earlier.some(isWaiting) && shown.some((one) => isLaterThan(recordsOf(one)[0]));
 }
 
 function hasMetTwoRenames(ledger, { name, change }): boolean {
