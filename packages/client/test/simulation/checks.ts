@@ -226,7 +226,8 @@ async function staysAhead({ ledger, sites }, device, name): Promise<boolean> {
 /** Check 5, for a run without faults and with one tab on each device. */
 export function checkWrites(world): void {
   const { writes, changes } = world.ledger;
-  for (const { tab, name, words, isTakenBack } of changes) {
+  for (const change of changes) {
+    const { tab, name, words, isTakenBack } = change;
     // A document sends what it has taken by itself, and gives it back to its list.
     if (tab?.hasOpened(name)) continue;
     const [word] = words;
@@ -240,7 +241,25 @@ export function checkWrites(world): void {
     const item = carrying[0]?.structs.find(({ content }) => content?.getContent().includes(word));
     const hasItem = ({ id, length }) =>
       id.client === item.id.client && id.clock <= item.id.clock && item.id.clock < id.clock + length;
-    if (item && writes.some(({ outcome, structs }) => outcome === "saved" && structs.some(hasItem)))
+    const written = item && writes.find(({ outcome, structs }) => outcome === "saved" && structs.some(hasItem));
+    if (written && !hasOverwrittenLaterValue(world.ledger, change, written))
       world.report("competes", name, `${word} was refused and set back, but the field was written`);
   }
+}
+
+/** A field that was set back is sent as an ordinary change if its user also overwrites a value that has arrived since. */
+function hasOverwrittenLaterValue(ledger, refused, write): boolean {
+  const { tab, name } = refused;
+  const later = ledger.changes.slice(ledger.changes.indexOf(refused) + 1);
+  const patches = later.filter((one) => one.tab === tab && one.name === name && one.patch && one.at <= write.at);
+  return patches.some(({ patch, shown }) => {
+    const arrived = shown.filter((word) => !refused.shown.includes(word)).map((word) => ledger.changeOf(word));
+    // Objects merge, and a word that is not shown has been replaced already.
+    const isOverwritten = ([field, value]) =>
+      field in patch &&
+      typeof value !== "object" &&
+      patch[field] !== value &&
+      wordsIn(value).every((word) => shown.includes(word));
+    return arrived.some((source) => source.tab !== tab && Object.entries(source.patch).some(isOverwritten));
+  });
 }
