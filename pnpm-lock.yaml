@@ -140,7 +140,7 @@ importers:
         specifier: 24.10.1
         version: 24.10.1
       fast-check:
-        specifier: 'catalog:'
+        specifier: 4.10.2
         version: 4.10.2
       rollup-plugin-sbom:
         specifier: 4.0.0
