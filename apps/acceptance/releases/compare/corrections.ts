@@ -23,4 +23,11 @@ export const CORRECTIONS: readonly Correction[] = [
     reason: "The restore joined the new word to the one that it replaced.",
     changelog: "Restoring a conflict no longer puts its letters against a word that its author may have replaced.",
   },
+  {
+    observations: /plain record at \d: .*a nested field/,
+    outcome: /^(?!.*'root':'data'\}).*'path':\['address',/,
+    reason: "The preview took the present shared object for an empty one.",
+    changelog:
+      "A conflict's `changes` listed the removal of a shared object's other fields, although restoring keeps them.",
+  },
 ];
