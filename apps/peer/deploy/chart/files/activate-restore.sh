@@ -3,7 +3,8 @@
 # in restored/ to peer/, and keeps the replica that it replaces. An interrupted run is finished by the next one.
 set -eu
 umask 077
-replaced=replaced-$(date -u +%Y%m%dT%H%M%SZ)
+# An earlier run may have used this second's name.
+while replaced=replaced-$(date -u +%Y%m%dT%H%M%SZ) && [ -e "$replaced" ]; do sleep 1; done
 
 # Usage: activate PATH, where PATH is empty or /spaces/NAME.
 activate() {
