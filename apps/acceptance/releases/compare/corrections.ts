@@ -25,7 +25,7 @@ export const CORRECTIONS: readonly Correction[] = [
   },
   {
     observations: /plain record at \d: .*a nested field/,
-    outcome: /^(?!.*'root':'data'\}).*'path':\['address',/,
+    outcome: /^(?!.*\\"root\\":\\"data\\"\}).*\\"path\\":\[\\"address\\",/,
     reason: "The preview took the present shared object for an empty one.",
     changelog:
       "A conflict's `changes` listed the removal of a shared object's other fields, although restoring keeps them.",
