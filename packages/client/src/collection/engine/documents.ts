@@ -17,7 +17,7 @@
  *    takes nothing that a document has received, and gives nothing to a saved document that lacks it. A document that
  *    lacks it can be saved by itself, so only a deletion takes its edits.
  * 9. A document is given an edit only if it can apply all of it. Yjs would keep the rest and send it with every state. The
- *    edit that the rest depends on may be discarded or become a conflict, and a rule would then refuse the document for good.
+ *    edit that the rest depends on may be discarded or become a conflict, and a rule would then always refuse the document.
  */
 import * as Y from "yjs";
 import { identifying } from "../../base/record-writers.ts";
