@@ -124,8 +124,4 @@ export const PLAN = [
 export type ResultName = (typeof PLAN)[number]["name"];
 
 /** By the commit of a published run: which of its results were repeated, and which fixes came after it. */
-export const REMARKS: Readonly<Record<string, string>> = {
-  ec70f955133b: `Two results were repeated, because their first run did not finish: [devices](#devices-and-lists), and
-    [traffic](#traffic-on-a-metered-line), which counts bytes and then shared the machine with other work. The release has one
-    later fix, for a bulk write that removes a record from each of thousands of selections.`,
-};
+export const REMARKS: Readonly<Record<string, string>> = {};
