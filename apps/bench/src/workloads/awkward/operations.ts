@@ -151,9 +151,11 @@ async function afterVersion({ peer, sample }: Scene, start: string): Promise<Cos
 async function causeConflict({ peer, sample }: Scene): Promise<string> {
   await peer.ask(`POST ${PATH}`, sample.edit("remove"));
   await peer.ask(`POST ${PATH}`, sample.edit());
-  const { conflicts } = JSON.parse(String((await peer.ask(`GET /conflicts/${NAME}`)).body)) as {
+  const { conflicts, unreadable } = JSON.parse(String((await peer.ask(`GET /conflicts/${NAME}`)).body)) as {
     conflicts: { id: string }[];
+    unreadable?: string[];
   };
+  assert(unreadable === undefined, "reported as unreadable");
   assert(conflicts[0] !== undefined, "not listed");
   return conflicts[0].id;
 }
