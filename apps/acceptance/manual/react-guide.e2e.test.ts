@@ -137,16 +137,16 @@ test("[WEB201] in the guide's graph, users connect, delete and undo, and keep ea
 
   await ann.mouse.move(320, 70);
   await ann.mouse.down();
+  await ann.mouse.move(320, 200, { steps: 3 });
+  // By default, Yjs starts another step of the history after a pause of 500 ms.
+  await ann.waitForTimeout(600);
   await ann.mouse.move(320, 300, { steps: 3 });
   await ann.mouse.up();
   await soon(() => topOf(ben, "n0")).toBeGreaterThan(150);
   nodes.get("n0").set("data", { label: "Renamed" });
   await ann.locator(".selected", { hasText: "Renamed" }).waitFor();
-  await soon(async () => {
-    // A slow machine can split the drag into several steps of the history.
-    if ((await topOf(ann, "n0")) !== 50) await ann.getByText("Undo").click();
-    return topOf(ben, "n0");
-  }).toBe(50);
+  await ann.getByText("Undo").click();
+  await soon(() => topOf(ben, "n0")).toBe(50);
   expect(await nodeOf(ben, "n0").textContent()).toBe("Renamed");
   expect(await edgeCount(ben)).toBe(1);
   for (const user of users) expect(await complaintsOf(user)).toEqual([]);
