@@ -34,7 +34,7 @@ interface Command {
 type Machines = Readonly<Record<string, { command(words: readonly string[]): readonly string[] }>>;
 
 const INSTALL_GUIDE = readFileSync(new URL("../../../docs/guides/install.md", import.meta.url), "utf8");
-const [INSTALL_CORE] = /^npm init .*\nnpm install .*$/m.exec(INSTALL_GUIDE)!;
+const [INSTALL_CORE] = /^npm init .*\nnpm pkg .*\nnpm install .*$/m.exec(INSTALL_GUIDE)!;
 
 /** Below the runner's own bound for a hang, so that what the page has started is ended too. */
 const PAGE_MS_MAX = 420_000;

@@ -78,6 +78,12 @@ test("[OPS5] the documented installation steps make the command available", asyn
   expect(await followGuide(whole)).toEqual([]);
 });
 
+test("[OPS5] after the documented installation, npm ci starts no build", async () => {
+  const commands =
+    "npm ci > /dev/null\ntest ! -e node_modules/better-sqlite3/build\nnode_modules/.bin/yarrow --version";
+  expect(await followGuide(page(commands, "0.15.0"))).toEqual([]);
+});
+
 test("[OPS5] every guide is in the table that helps to choose", () => {
   const overview = read("README.md");
   for (const page of pages) expect(overview).toContain(`](${page})`);
