@@ -78,8 +78,11 @@ const CALLERS = {
     return links(await embed(peer, relabel), {}, refusal);
   },
   "through a port forwarder on this machine": async (peer, refusal) => links(await forward(peer.url), {}, refusal),
-  "through an HTTP proxy": async (peer, refusal) =>
-    links(await forward(peer.url, (text) => text.replace("\r\n", "\r\nX-Forwarded-For: 192.0.2.7\r\n")), {}, refusal),
+  "through an HTTP proxy": async (peer, refusal) => {
+    // A dialler may try TLS, whose random bytes can contain a line break too.
+    const addHeader = (text) => text.replace(/^GET .*\r\n/, "$&X-Forwarded-For: 192.0.2.7\r\n");
+    return links(await forward(peer.url, addHeader), {}, refusal);
+  },
 };
 
 describe("[AUT30] the manual's table of peer links", () => {
