@@ -45,9 +45,9 @@ export interface ArchiveMark {
 interface StoredMark extends ArchiveMark {
   readonly url: string;
   readonly epoch: string;
-  /** Absent if a release before 0.14.0 wrote the mark. Those did not archive all of each fence. */
+  /** Without it, the archive may lack parts of fences from before the two positions. */
   readonly coversFences?: true;
-  /** Absent if a release before 0.15.0 wrote the mark. Those recorded no searches. */
+  /** Without it, the archive has no record of the searches for this replica's erasures. */
   readonly coversErasures?: true;
 }
 
@@ -79,14 +79,14 @@ export function readMark(folder: string, url: string, boots: readonly BootRow[])
   // If the database was rolled back, the mark may refer to later rows that no longer exist.
   const last = (boots[index + 1]?.firstSequence ?? Infinity) - 1;
   const { own, others, erasures, known, notRestored, hasManifest } = stored;
-  const walk = stored.coversFences === true ? stored.walk : walkAfterUpgrade(stored.walk);
+  const walk = stored.coversFences === true ? stored.walk : walkForFences(stored.walk);
   const survey = stored.coversErasures === true ? stored.survey : { after: "" as const };
   const position = { own: Math.min(own, last), others: Math.min(others, last) };
   return { ...position, walk, erasures, survey, known, notRestored, hasManifest };
 }
 
 /** An unfinished backfill starts again, because it has not compared fences so far. */
-function walkAfterUpgrade(unfinished: Walk | undefined): Walk {
+function walkForFences(unfinished: Walk | undefined): Walk {
   const all = { start: "", after: "", hasWrapped: true } as const;
   return unfinished === undefined ? { ...all, onlyFences: true } : all;
 }
@@ -95,7 +95,7 @@ function parse(file: string): StoredMark | undefined {
   try {
     const value = JSON.parse(fs.readFileSync(file, "utf8")) as Partial<StoredMark> | null;
     const isMark = Number.isSafeInteger(value?.own) && Number.isSafeInteger(value?.others);
-    // A release before 0.15.0 knew its archive by no id.
+    // A mark that has a manifest but no `known` describes one archive, whose id it does not give.
     const known = value?.hasManifest === true ? [{}] : [];
     return isMark ? ({ erasures: [], known, ...value } as unknown as StoredMark) : undefined;
   } catch {

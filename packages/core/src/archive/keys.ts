@@ -22,7 +22,7 @@ import type { ClusterId, DocumentKey, Incarnation } from "@yarrow/protocol";
 import { KEY_DIGITS } from "./archive-row.ts";
 import type { ArchiveRow } from "./archive-row.ts";
 
-/** Never removed. Releases before 0.13.0 ignore it, and keep deleted content anyway. */
+/** Never removed. */
 export const KEEP_DELETED_KEY = "about/keep-deleted";
 
 /** A log object is not merged until it is this old, so that other peers can deduplicate against it first. */
@@ -30,11 +30,11 @@ export const MERGED_AFTER_MS = 2 * 60_000;
 /** How long merged objects are kept, so that a concurrent listing sees either them or their replacement. */
 export const REPLACED_KEPT_MS = 5 * 60_000;
 
-/** Ends the BOOT part of keys written by releases that keep manifests. Older releases accept it as part of BOOT. */
+/** Ends the BOOT part of the key of a tracked object, whose writer records its uploads and merges in manifests. */
 const TRACKED = "_m";
 /** Precedes `TRACKED` in the key of a log object that a merge has filled. */
 const FULL = "_f";
-/** Ends the key of a marker that retention has written. Releases before 0.15.0 accept it as part of PEER. */
+/** Ends the key of a marker that retention has written. It parses as part of PEER. */
 const RETAINED = "_r";
 export const NAME_HASH_DIGITS = 32;
 const MS_DIGITS = 13;
@@ -77,7 +77,7 @@ export interface ErasedRange {
   readonly until: Incarnation;
 }
 
-/** Peers that erase the same content on the same day write the same note. Releases before 0.14.0 ignore notes. */
+/** Peers that erase the same content on the same day write the same note. */
 export interface ErasureNote extends ErasedRange {
   readonly dayMs: number;
 }
@@ -146,7 +146,7 @@ export function logFrom(writtenMs: number): string {
   return `log/${digits(Math.max(0, writtenMs))}`;
 }
 
-/** Returns undefined for a key that no release writes. */
+/** Returns undefined for a key that is not that of a log object. */
 export function readLogKey(key: string, bytes: number): LogObject | undefined {
   const [, written, oldest, newest, peer, first = "", last = ""] = LOG_KEY.exec(key) ?? [];
   if (peer === undefined) return undefined;
@@ -177,7 +177,7 @@ export function noteKey({ dayMs, nameHash, from, until }: ErasureNote): string {
   return `erased/${digits(dayMs)}-${nameHash}-${from}-${until}`;
 }
 
-/** Never removed. Releases before 0.15.0 ignore it. */
+/** Never removed. */
 export function searchedKey({ nameHash, from, until }: ErasedRange): string {
   return `searched/${nameHash}-${from}-${until}`;
 }
@@ -195,7 +195,7 @@ export function readManifestKey(key: string): number | undefined {
   return written === undefined ? undefined : Number(written);
 }
 
-/** Whether an object was written by a release that keeps manifests. */
+/** Whether an object's writer records its uploads and merges in manifests. */
 export function isTracked(key: string): boolean {
   return key.includes(`${TRACKED}-`);
 }

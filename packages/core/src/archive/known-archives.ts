@@ -14,7 +14,7 @@ export interface Position {
 }
 
 export interface KnownArchive {
-  /** Undefined if only releases before 0.15.0 had written to it. */
+  /** Undefined if the archive had no id when this peer last saw it. */
   readonly id?: string | undefined;
   /** If it has replaced another archive: the epoch of the run that found this. */
   readonly foundIn?: string;

@@ -4,7 +4,7 @@
  *
  * Like everything else in an archive, manifests are written once, by any peer, without a lock, and readers take their
  * union. Peers add small manifests as they write and merge objects. An audit replaces all that it read with one full
- * manifest. Releases before 0.2.0 neither read nor write them.
+ * manifest. An archive may also hold untracked objects, whose writers kept no manifests.
  */
 import type { ClusterId } from "@yarrow/protocol";
 import { listKeys, readJson } from "./contents.ts";

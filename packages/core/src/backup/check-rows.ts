@@ -97,7 +97,7 @@ const TABLES: readonly Table[] = [
 ];
 
 export function checkRows(database: Database.Database, report: Report): Rows {
-  // A backup from an earlier release may lack newer tables.
+  // A backup has only the tables of its own schema version.
   const tables = TABLES.filter(({ name }) => hasTable(database, name));
   const total = tables.reduce((sum, { name }) => sum + countRows(database, name), 0);
   const examples: string[] = [];

@@ -47,7 +47,7 @@ export function readFacts(database: Database.Database): DatabaseFacts {
 }
 
 /**
- * Counts documents as the status does. The stored totals, and the manifests of releases up to 0.11.0, include the
+ * Counts documents as the status does. The stored totals, and the counts in some manifests, include the
  * internal documents that hold versions, authors and revocations. If damage prevents counting, the result is `stored`.
  */
 export function recountDocuments(database: Database.Database, stored: DocumentCounts): DocumentCounts {

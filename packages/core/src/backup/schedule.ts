@@ -163,7 +163,7 @@ export class ScheduledBackups {
     return sound;
   }
 
-  /** 0 if the backup is damaged, or from a release that stored no sequence number. */
+  /** 0 if the backup is damaged, or its manifest has no sequence number. */
   #orderOf(file: string): number {
     return this.#summaries.get(file)?.order ?? 0;
   }
