@@ -37,6 +37,7 @@ publicHoistPattern:
 catalog:
   "@aws-sdk/credential-provider-ini": 3.974.2
   "@aws-sdk/credential-provider-node": 3.973.2
+  "@exodus/bytes": 1.16.0
   "@types/better-sqlite3": 7.6.13
   "@types/ws": 8.18.2
   asn1js: 4.1.0
@@ -56,6 +57,7 @@ catalog:
   prom-client: 15.1.3
   prosemirror-model: 1.25.13
   proxy-addr: 2.0.8
+  string-width: 9.0.0
   ws: 8.23.4
   y-protocols: ^1.0.7
   y-websocket: 3.1.0

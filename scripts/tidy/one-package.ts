@@ -12,6 +12,7 @@ const CLIENT = "@yarrow/client";
 const BUNDLED = [
   "@aws-sdk/credential-provider-ini",
   "@aws-sdk/credential-provider-node",
+  "@exodus/bytes",
   "asn1js",
   "aws4fetch",
   "diff",
