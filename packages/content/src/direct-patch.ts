@@ -5,7 +5,6 @@ import * as encoding from "lib0/encoding";
 import { checkText, checkValue, parseJson } from "./formats/parse-json.ts";
 import { ITEMS_MAX } from "./limits.ts";
 import { isObject } from "./model/nodes.ts";
-import { hasWideIds } from "./record-edit.ts";
 import type { EditTarget } from "./record-edit.ts";
 import type { RootEdit } from "./types.ts";
 
@@ -27,10 +26,10 @@ const scratch = new Uint8Array(4_096);
 export function directPatchOf(target: EditTarget, edit: RootEdit): Record<string, unknown> | undefined {
   const { format, root, source } = edit;
   const isOnCurrent = target.base === target.current && target.loaded === undefined;
-  const hasUsualIds = target.own === undefined && !hasWideIds(target);
+  const hasDerivedId = target.own === undefined;
   // Without a name, the content of the document decides the root.
   const isData = root === undefined ? target.current.length === 0 : root === ROOT;
-  if (!isOnCurrent || !hasUsualIds || !isData || target.shared !== true || format !== "merge-patch") return undefined;
+  if (!isOnCurrent || !hasDerivedId || !isData || target.shared !== true || format !== "merge-patch") return undefined;
   // Every value takes a character, so a shorter patch is within the limit.
   if (source.length > ITEMS_MAX) return undefined;
   checkText(source, undefined);

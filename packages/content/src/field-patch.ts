@@ -16,7 +16,7 @@ import { MARKER_LENGTHS } from "./model/containers.ts";
 import { idSetOf } from "./model/id-sets.ts";
 import { typeIn } from "./model/items.ts";
 import { isObject } from "./model/nodes.ts";
-import { authorOf, editContext } from "./record-edit.ts";
+import { editContext } from "./record-edit.ts";
 import type { EditTarget, RecordedEdit } from "./record-edit.ts";
 import type { RootEdit } from "./types.ts";
 
@@ -53,7 +53,7 @@ export function recordFieldPatch(target: EditTarget, edit: RootEdit): RecordedEd
   const result = { root: ROOT, others: [] };
   const stateVector = encodeWith((encoder) => writeClocks(encoder, [...clocks]));
   if (overwrites.length === 0) return { result, stateVector, changed: false };
-  const client = digestOf(editContext(authorOf(target), 0), (encoder) => {
+  const client = digestOf(editContext(target.author ?? "", 0), (encoder) => {
     writeClocks(encoder, writers);
     writeItems(encoder, PLACEHOLDER, overwrites);
   }).readUInt32BE();

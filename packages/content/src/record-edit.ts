@@ -6,17 +6,14 @@
  *    clients do. An id that is known to belong to something else is derived again.
  * 2. The id covers the base's state vector, so the same change to a later state is a new edit.
  * 3. It covers the name and the incarnation only if the base is empty. A write is therefore recognized after a rename.
- * 4. Where releases make different edits, the write takes the form that the document has already, or else that of the
- *    oldest peer.
- * 5. It covers the author, if the caller names one, because two users who each append a sale mean two sales. A first
+ * 4. It covers the author, if the caller names one, because two users who each append a sale mean two sales. A first
  *    edit and an edit of text are the exceptions, since doubling those gives content that neither user wrote.
  *
  * A document keeps every id forever. So frequent writes without a base, which have no identity that a retry could
  * repeat, use this process's own ids instead. A write with a base never does: repeated at
  * a disconnected peer under another id, it could undo later writes.
  */
-import { YarrowError } from "@yarrow/protocol";
-import { markSeed, mergeEditParts, seedId, wideId } from "@yarrow/replica";
+import { markSeed, mergeEditParts, seedId } from "@yarrow/replica";
 import { loadDoc } from "@yarrow/replica/content";
 import * as Y from "yjs";
 import { distinguishingDeletions, receiptOf } from "./merge/deletions.ts";
@@ -28,8 +25,7 @@ import type { LateContent, RemovedIds } from "./merge/removed-content.ts";
 import { Containers } from "./model/containers.ts";
 import { Draft } from "./model/draft.ts";
 import type { OwnIds } from "./model/draft.ts";
-import { EditForm, writesAs } from "./model/edit-form.ts";
-import { rangesOf, union } from "./model/id-sets.ts";
+import { union } from "./model/id-sets.ts";
 import { isTextual } from "./model/items.ts";
 import { dropUnusedFormats } from "./model/unused-formats.ts";
 import { marksFor } from "./model/write-marks.ts";
@@ -52,8 +48,6 @@ export interface EditTarget {
   readonly loaded?: Y.Doc | undefined;
   /** Set if the peer repeats a write by itself. The write is refused unless it carries all of this. */
   readonly late?: LateContent | undefined;
-  /** The minor version of the oldest release that may also get the request, if that is an earlier one. */
-  readonly release?: number | undefined;
   /** Stores nested JSON as shared types. */
   readonly shared?: boolean | undefined;
   /** Set if the same request of another user is another write. */
@@ -84,11 +78,10 @@ export interface RecordedEdit<T> extends Partial<HiddenByWrite> {
 
 type Edit<T> = (doc: Y.Doc, draft: Draft) => T;
 
-/** A request's edit of the base, in one form. */
+/** A request's edit of the base. */
 interface Drafted<T> {
   readonly result: T;
   readonly draft: Draft;
-  readonly form: EditForm;
 }
 
 interface Derived<T> extends Drafted<T> {
@@ -98,13 +91,12 @@ interface Derived<T> extends Drafted<T> {
   readonly change?: { readonly client: number; readonly update: Uint8Array };
 }
 
-/** Errors: those of `edit` and of {@link mergeEdit}. `edit` may be called once for each form. */
+/** Errors: those of `edit` and of {@link mergeEdit}. */
 export function recordEdit<T>(target: EditTarget, edit: Edit<T>): RecordedEdit<T> {
   const loaded = target.loaded ?? load(target.base);
   if (target.own !== undefined) return recordOwn(target, edit, loaded, target.own(loaded));
   const current = target.base === target.current ? undefined : load(target.current);
-  const usual = derive(target, edit, loaded, current);
-  const { result, draft, base, stateVector, change } = (current && findApplied(target, edit, usual, current)) ?? usual;
+  const { result, draft, base, stateVector, change } = derive(target, edit, loaded, current);
   if (change === undefined) return { result, stateVector, changed: false };
   const [{ client, update }, { transaction }] = [change, draft];
   const containers = draft.containers?.updates ?? [];
@@ -112,7 +104,7 @@ export function recordEdit<T>(target: EditTarget, edit: Edit<T>): RecordedEdit<T
   const addsContainers = current !== undefined && applyLocally(current, containers).changed.size > 0;
   const recorded = { result, stateVector, client, removed: removedBy(transaction, current) };
   const marks = marksFor(transaction, client, target, current);
-  const receipt = target.baseKind && (target.release ?? Infinity) > 6 ? receiptOf(transaction, client) : undefined;
+  const receipt = target.baseKind === undefined ? undefined : receiptOf(transaction, client);
   if (receipt !== undefined && !target.fence.has(receipt) && !(current ?? loaded).store.clients.has(receipt))
     marks.push(encodeUpdate([new Y.GC(Y.createID(receipt, 0), 1)]));
   if (current === undefined) return { ...recorded, update: joined(update, [...containers, ...marks]), changed: true };
@@ -126,19 +118,9 @@ export function recordEdit<T>(target: EditTarget, edit: Edit<T>): RecordedEdit<T
   const states = { draft, writer: client, edited: transaction.doc, base: common, current, currentParts, ...kind };
   const { additions, ...merged } = mergeEdit(states, update);
   const changed = merged.changed || addsContainers;
-  // The first attempt may have been stored by an earlier release, and then stays unmarked.
+  // A repeated write adds no marks, so a first attempt that is stored without them stays unmarked.
   const parts = [...containers, update, ...additions, ...(isRepeat ? [] : marks)];
   return { ...recorded, ...merged, changed, update: mergeEditParts(parts) };
-}
-
-/** Releases up to 0.2 derive ids of 53 bits. */
-export function hasWideIds({ release = Infinity }: EditTarget): boolean {
-  return release <= 2;
-}
-
-/** Releases up to 0.6 leave the author out of an id. */
-export function authorOf({ release = Infinity, author = "" }: EditTarget): string {
-  return release <= 6 ? "" : author;
 }
 
 /** What the hash of an edit begins with. */
@@ -152,13 +134,11 @@ function draftEdit<T>(
   transaction: Y.Transaction,
   { own, current }: { readonly own?: OwnIds; readonly current?: Y.Doc | undefined },
 ): Drafted<T> {
-  const form = new EditForm(target.release);
-  transaction.meta.set(EditForm, form);
   const around = { place: target, fence: target.fence, current };
   const draft = new Draft(transaction, own, target.shared === true ? new Containers(transaction, around) : undefined);
   const result = edit(transaction.doc, draft);
   dropUnusedFormats(transaction, [...transaction.changed.keys(), ...draft.copiedTexts]);
-  return { result, draft, form };
+  return { result, draft };
 }
 
 function recordOwn<T>(target: EditTarget, edit: Edit<T>, doc: Y.Doc, own: OwnIds): RecordedEdit<T> {
@@ -188,53 +168,17 @@ function derive<T>(target: EditTarget, edit: Edit<T>, doc: Y.Doc, current: Y.Doc
   const scope = `${target.name}\0${target.incarnation}`;
   const isFirst = base.sv.size === 0;
   const editsText = [...drafted.draft.transaction.changed.keys()].some(isTextual);
-  const author = editsText ? "" : authorOf(target);
+  const author = editsText ? "" : (target.author ?? "");
   const state = withoutMarkers(base);
-  const deleted = target.baseKind === "version" ? "" : distinguishingDeletions(drafted.draft);
-  // Releases up to 0.6.0 leave the deletions out. Their edit is as long as this one, which usually rules it out.
-  const mayBeApplied = deleted !== "" && [...(current?.store.clients.keys() ?? [])].some(isApplied);
-  const isEarlier = mayBeApplied ? writesAs(drafted.draft.transaction, 6) : drafted.form.release <= 6;
-  const deletions = isEarlier ? "" : deleted;
-  const narrow = (round: number): number => {
+  const deletions = target.baseKind === "version" ? "" : distinguishingDeletions(drafted.draft);
+  const idInRound = (round: number): number => {
     const digest = derived.digest(editContext(isFirst ? scope : author, round), state, deletions);
     return isFirst ? seedId(digest) : digest.readUInt32BE();
   };
-  let client = narrow(0);
-  for (let round = 1; !isApplied(client) && !isFree(client); round++) client = narrow(round);
-  if (!isApplied(client) && (hasWideIds(target) || current !== undefined)) {
-    const wide = wideId(derived.digest(`yarrow content 1\0${scope}\0`, stateVector));
-    if (hasWideIds(target) || isApplied(wide)) client = wide;
-  }
+  let client = idInRound(0);
+  for (let round = 1; !isApplied(client) && !isFree(client); round++) client = idInRound(round);
   const update = isFirst ? markSeed(derived.encode(client)) : derived.encode(client);
   return { ...drafted, base, stateVector, change: { client, update } };
-}
-
-/** The form in which the document has the request already. Two forms may differ only in what they delete. */
-function findApplied<T>(target: EditTarget, edit: Edit<T>, usual: Derived<T>, current: Y.Doc): Derived<T> | undefined {
-  const isApplied = ({ change, draft }: Derived<T>): boolean =>
-    change !== undefined &&
-    Y.getState(current.store, change.client) === lengthOf(draft) &&
-    isDeletedIn(current, draft.transaction);
-  const { release: first, others } = usual.form;
-  if (others.size === 0 || isApplied(usual)) return undefined;
-  if (editsIn(Y.snapshot(current)) - editsIn(usual.base) < usual.form.fewestEdits()) return undefined;
-  for (const release of others) {
-    try {
-      const other = derive({ ...target, release }, edit, load(target.base), current);
-      if (isApplied(other)) return other;
-      // That form may differ from yet another one, which is further from the first.
-      for (const next of other.form.others) if (next < release === release < first) others.add(next);
-    } catch (error) {
-      // A release that refuses the request has not applied it.
-      if (!(error instanceof YarrowError)) throw error;
-    }
-  }
-  return undefined;
-}
-
-/** How many positions have been inserted, plus how many have been deleted. */
-function editsIn({ sv, ds }: Y.Snapshot): number {
-  return [...sv.values(), ...rangesOf(ds).map(({ length }) => length)].reduce((sum, count) => sum + count, 0);
 }
 
 /** How many clocks the edit takes. */

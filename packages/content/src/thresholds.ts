@@ -1,6 +1,6 @@
 /**
- * The numbers that decide which edit a write makes, and whether it is refused. They are part of the edit's format, so a
- * new value needs a new form (`model/edit-form.ts`). `test/recorded-writes.test.ts` notices a change to any of them.
+ * The numbers that decide which edit a write makes, and whether it is refused. They are part of the edit's format: peers
+ * with different values would apply a repeated request twice. `test/recorded-writes.test.ts` notices a change to any.
  */
 
 // Blocks and elements of arrays
@@ -64,8 +64,6 @@ export const CHANGES_MAX = 30_000;
 export const COMPARED_TOKENS_MAX = 500_000;
 /** The largest edit distance, in lines, for which a minimal diff of whole lines is searched. */
 export const LINE_EDITS_MAX = 1_000;
-/** Lines of one text for which releases up to 0.5.0 match them. */
-export const COMPARED_LINES_MAX = 1_000_000;
 
 // Merging with concurrent edits
 

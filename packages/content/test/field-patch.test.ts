@@ -36,7 +36,7 @@ const patch = fc.oneof(
 );
 const step = fc.record({
   patch,
-  writer: fc.constantFrom({}, { author: "ann" }, { author: "zoë", release: 7 }, { author: "ann", release: 6 }),
+  writer: fc.constantFrom({}, { author: "ann" }, { author: "zoë" }),
   // A writer that has not seen the latest edit makes a concurrent one.
   kind: fc.constantFrom("next", "next", "next", "concurrent", "compacted"),
 });

@@ -84,7 +84,6 @@ describe("the first patch of a record", () => {
     ["is no object", "[1]", {}],
     ["has too many containers", containers(CONTAINERS_PER_WRITE_MAX + 1), {}],
     ["follows a deletion", '{"a":1}', { incarnation: 3, fence: new Set([1]) }],
-    ["may also reach release 0.2", '{"a":1}', { release: 2 }],
     ["is not shared", '{"a":1}', { shared: false }],
   ])("needs a Y.Doc if it %s", (_, source, target) => {
     expect(direct(source, { ...NEW, ...target })).toBeUndefined();

@@ -62,7 +62,7 @@ export function revision(seed) {
   const format = seed % 4 === 0 ? "text" : "markdown";
   const meanwhile =
     format === "text" || isVersion
-      ? (doc) => write(doc, blocks(theirs), { format, schema: FULL, place: { release: 6 } })
+      ? (doc) => write(doc, blocks(theirs), { format, schema: FULL })
       : (doc) => type(doc, shown(written(blocks(theirs), { schema: FULL })).toJSON().content);
   return { format, old: blocks(old), wanted, meanwhile, isVersion };
 }
@@ -280,12 +280,7 @@ export const LARGE_BOUNDARIES = {
     500_000,
     (n) => plain(`(${"a ".repeat(n)}x seal, y`, `[${"a ".repeat(n)}, seal ${LONG_WORD}`),
   ],
-  LINE_EDITS_MAX: [500, 501, (n) => plain(words(n, "old", "a\n\n"), `${words(n, "new", "b\n\n")}.`, { release: 5 })],
-  COMPARED_LINES_MAX: [
-    999_998,
-    999_999,
-    (n) => plain(`a${"\n".repeat(n)}a`, `b${"\n".repeat(n)}${LONG_WORD}`, { release: 5 }),
-  ],
+  LINE_EDITS_MAX: [500, 501, (n) => plain(words(n, "old", "a\n\n"), `${words(n, "new", "b\n\n")}.`)],
 };
 
 export function hashOf(update) {
@@ -293,16 +288,16 @@ export function hashOf(update) {
 }
 
 /** Returns the base, and functions that prepare the write: for a given document, and after the concurrent edits. */
-export function setUp({ format = "markdown", old, wanted, meanwhile, isVersion, release: oldest }) {
+export function setUp({ format = "markdown", old, wanted, meanwhile, isVersion }) {
   const options = { format, schema: FULL };
   const base = Object.assign(new Y.Doc(), { clientID: 1 });
   if (typeof old === "function") old(base);
   else write(base, old, options);
-  const send = (doc, release?) =>
+  const send = (doc) =>
     prepare(doc, wanted, {
       ...options,
       base,
-      place: { release: oldest ?? release, baseKind: isVersion ? "version" : "read" },
+      place: { baseKind: isVersion ? "version" : "read" },
     });
   const merge = () => {
     if (meanwhile === undefined) return "alone";

@@ -1,4 +1,4 @@
-/** Marks and the ids of authors are a format, and must leave the edits of earlier releases as they are. */
+/** Marks and the ids of authors are a format, and a mark must leave the edit itself as it is. */
 import { expect, it } from "vitest";
 import * as Y from "yjs";
 import { editRoot, recordEdit } from "../src/algorithms.ts";
@@ -33,8 +33,4 @@ it("[CNF21] neither a retry of an unmarked write nor a write without elements ge
   const retry = record([...first, second.update], { v: [1, 2] }, { base: first, mark: "write" });
   expect(clientsOf(retry)).toEqual([second.client]);
   expect(clientsOf(record(first, { n: 1 }, { mark: "write" }))).toHaveLength(1);
-});
-
-it("[EDT97] the author does not count while the cluster has a peer of 0.6.0", () => {
-  expect(record(first, { v: [1, 2] }, { author: "ann", release: 6 }).update).toEqual(second.update);
 });

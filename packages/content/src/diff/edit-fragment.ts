@@ -7,7 +7,7 @@
  * 3. The text of all changed blocks is aligned at once, so that comments follow a passage into another block.
  *
  * A copy has everything that the format leaves out, such as comments and ids. All other changes are made in the order of
- * the document, as in release 0.2, so that both releases make the same edit for a write that moves nothing.
+ * the document. That order decides the edit's bytes, and so its client id.
  */
 import * as Y from "yjs";
 import { alignBlocks, alignColumns, isInRow, isRow, isTextblock, mayBeRenamed } from "./align-blocks.ts";

@@ -12,7 +12,6 @@ import { MOVED_IN, MOVED_OUT, NODE, isWord } from "./align-text.ts";
 import type { Tokens } from "./align-text.ts";
 import type { EditorSchema } from "../schema/editor-schema.ts";
 import { NONE, canonicalJson, invalidContent, isText, quoted } from "../model/nodes.ts";
-import { writesAs } from "../model/edit-form.ts";
 import type { Attrs, RichMark, Where } from "../model/nodes.ts";
 import { isHiddenInMarkdown } from "../formats/views.ts";
 import type { View } from "../formats/views.ts";
@@ -238,7 +237,7 @@ class InlineEditor {
   /** At the start of a text, content that ends with a node, such as a line with its hard break, can go before it. */
   avoidSplit(): void {
     const isAtStart = this.#open !== undefined && this.#open !== this.#last;
-    if (isAtStart && !writesAs(this.#parent.doc?._transaction, 6)) this.#open = undefined;
+    if (isAtStart) this.#open = undefined;
   }
 
   finish(): void {

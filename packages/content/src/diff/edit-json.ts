@@ -13,7 +13,6 @@ import { align } from "./align.ts";
 import type { Alignment, Features } from "./align.ts";
 import { isContainer } from "../model/containers.ts";
 import type { Draft } from "../model/draft.ts";
-import { writesAs } from "../model/edit-form.ts";
 import { elementsOf, shapedLike, similarEntries } from "./edit-json-shape.ts";
 import type { Examples } from "./edit-json-shape.ts";
 import { copyContent, itemsOf, typeIn } from "../model/items.ts";
@@ -106,7 +105,7 @@ function editArray(parent: Change<Y.Array<unknown>, unknown[]>, draft: JsonDraft
   const changeAt = (from: number, to: number): Change => {
     return { stored: elements[from], old: old[from], wanted: wanted[to], path: `${path}[${to}]`, examples };
   };
-  const { sources, inOrder } = alignElements(old, wanted, draft);
+  const { sources, inOrder } = alignElements(old, wanted);
   const kept = inOrder.filter(([from, to]) => isEqual(old[from], wanted[to]) || isEditable(changeAt(from, to)));
   const edits = kept.filter(([from, to]) => !isEqual(old[from], wanted[to])).map(([from, to]) => changeAt(from, to));
   const moves: (readonly [SharedType, SharedType])[] = [];
@@ -144,12 +143,12 @@ function editArray(parent: Change<Y.Array<unknown>, unknown[]>, draft: JsonDraft
   for (const change of edits) editShared(change, draft);
 }
 
-/** Never pairs elements with different identities. Where similarity alone keeps that rule, the edit is that of 0.6.0. */
-function alignElements(old: readonly unknown[], wanted: readonly unknown[], { transaction }: JsonDraft): Alignment {
+/** Never pairs elements with different identities. Identities count only where similarity alone would do so. */
+function alignElements(old: readonly unknown[], wanted: readonly unknown[]): Alignment {
   const similar = align(old, wanted, canonicalJson, featuresOf);
   const [was, is] = [identitiesOf(old), identitiesOf(wanted)];
   const isWrong = is.some((identity, to) => areDistinct(was[similar.sources[to]!] ?? NO_IDENTITY, identity));
-  if (!isWrong || writesAs(transaction, 6)) return similar;
+  if (!isWrong) return similar;
   const identities = new Map(
     [...was, ...is].map((one, at) => [at < old.length ? old[at] : wanted[at - old.length], one]),
   );

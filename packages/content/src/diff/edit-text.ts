@@ -2,11 +2,9 @@
  * Replaces the content of a Y.Text by applying a diff. Unchanged text is left untouched, so concurrent edits to it
  * merge correctly. Whole lines are matched first. Within them, the diff is minimal as long as it can be found quickly.
  */
-import { diffChars, diffLines } from "diff";
+import { diffChars } from "diff";
 import type * as Y from "yjs";
-import { formOf, writesAs } from "../model/edit-form.ts";
-import { countOf } from "../model/nodes.ts";
-import { CHARACTER_EDITS_MAX, COMPARED_CHARACTERS_MAX, COMPARED_LINES_MAX, LINE_EDITS_MAX } from "../thresholds.ts";
+import { CHARACTER_EDITS_MAX, COMPARED_CHARACTERS_MAX } from "../thresholds.ts";
 import { wholeOf } from "./align-keys.ts";
 import type { Gap } from "./align-keys.ts";
 import { changedLines } from "./align-lines.ts";
@@ -14,16 +12,12 @@ import { findChanges, gapsOf, trimmed } from "./align-plain.ts";
 
 export function editText(text: Y.Text, wanted: string): void {
   const { plain, embeds } = readPlain(text);
-  const transaction = text.doc?._transaction;
   const textsIn: TextsIn = (gap) => [plain.slice(gap.from, gap.fromEnd), wanted.slice(gap.to, gap.toEnd)];
   const middle = trimmed(wholeOf(plain, wanted), plain, wanted);
-  // Another form may pair a nested text with another value.
-  const form = text._item === null ? formOf(transaction) : undefined;
-  if (form !== undefined) form.fewestEdits = () => fewestEdits(...textsIn(middle));
   const spansLines = plain !== "" && textsIn(middle).some((part) => part.includes("\n"));
-  const lines = spansLines && !writesAs(transaction, 6) ? changedLines(plain, wanted) : undefined;
+  const lines = spansLines ? changedLines(plain, wanted) : undefined;
   const gaps = lines?.map((gap) => trimmed(gap, ...textsIn(gap))) ?? [middle];
-  const changes = byCharacter(gaps, textsIn) ?? (writesAs(transaction, 5) ? byLine(middle, textsIn) : undefined);
+  const changes = byCharacter(gaps, textsIn);
   if (changes === undefined) return editInOrder(text, findChanges(plain, wanted, gaps), wanted, embeds);
   // Apply the changes from the end, so that earlier offsets stay valid.
   for (const { from, fromEnd, to, toEnd } of changes.reverse()) {
@@ -62,13 +56,6 @@ function byCharacter(gaps: readonly Gap[], textsIn: TextsIn): Gap[] | undefined 
     changes.push(...gapsOf(parts, gap));
   }
   return changes;
-}
-
-/** Releases up to 0.5.0 replace whole lines, or else the whole text. */
-function byLine(gap: Gap, textsIn: TextsIn): Gap[] {
-  const hasFewLines = textsIn(gap).every((text) => countOf(text, "\n") + 1 < COMPARED_LINES_MAX);
-  const parts = hasFewLines ? diffLines(...textsIn(gap), { maxEditLength: LINE_EDITS_MAX }) : undefined;
-  return parts === undefined ? [gap] : gapsOf(parts, gap);
 }
 
 /** A lower bound on the edit distance, from how often each ASCII character occurs. It saves a search that would fail. */

@@ -3,7 +3,6 @@ import * as Y from "yjs";
 import { isHiddenInMarkdown } from "../formats/views.ts";
 import type { View } from "../formats/views.ts";
 import type { Draft } from "../model/draft.ts";
-import { writesAs } from "../model/edit-form.ts";
 import { itemsOf, offsetId, typeIn } from "../model/items.ts";
 import { isText } from "../model/nodes.ts";
 import type { RichMark } from "../model/nodes.ts";
@@ -204,7 +203,7 @@ function unchangedTokens(source: Block, target: Block): Pair[] {
   if (before.text === after.text) return before.keys.map((_, at): Pair => [at, at]).filter(isEqual);
   const [old, wanted] = [withLineFeeds(source), withLineFeeds(target)];
   const hasLines = old.includes("\n") || wanted.includes("\n");
-  if (!hasLines || writesAs(source.view.node.shared?.doc?._transaction, 6)) return [];
+  if (!hasLines) return [];
   const gaps = changedLines(old, wanted);
   if (gaps === undefined) return [];
   const outside = ({ starts }: Tokens, side: "from" | "to"): number[] =>

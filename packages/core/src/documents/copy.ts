@@ -30,7 +30,6 @@ export interface CopyHost {
   readonly reader: DocumentReader;
   readonly assertOpen: () => void;
   readonly keepDeleted: boolean;
-  readonly hasOlderPeers: () => boolean;
   /** Undefined if no document has files. Errors: YARROW_FILE_INCOMPLETE. */
   readonly filesOf: (name: string) => Promise<FilesCopy> | undefined;
 }
@@ -127,7 +126,7 @@ export class DocumentCopier {
   async #updateOf(source: LivingDocument, to: string, before: Incarnation): Promise<Uint8Array> {
     const prepared = await this.content(source, "copy");
     if (prepared === undefined) return emptyCopy(to, before);
-    const seed = [prepared, to, before + 1, this.#host.hasOlderPeers()] as const;
+    const seed = [prepared, to, before + 1] as const;
     return prepared.length <= WORK_SMALL_BYTES_MAX
       ? seedUpdate(...seed)
       : this.#run("seedUpdate", source.row.name, ...seed);

@@ -23,7 +23,6 @@ export interface SeedHost {
   readonly handles: HandleHost;
   readonly writer: Writer;
   readonly pool: WorkerPool;
-  readonly hasOlderPeers: () => boolean;
   readonly documents: (options: ListOptions) => Promise<DocumentInfo[]>;
 }
 
@@ -37,7 +36,7 @@ export class Seeds {
   /** See {@link Peer.seed}. */
   async seed(name: string, content: unknown, options: Acting): Promise<boolean> {
     checkName(name);
-    const { writer, pool, hasOlderPeers } = this.#host;
+    const { writer, pool } = this.#host;
     writer.check(name, options);
     const given = this.#updateOf(name, content);
     // Of two local seeds with different content, the first wins.
@@ -47,7 +46,7 @@ export class Seeds {
       const prepared = await prepare(pool, name, await asEncodingV1(pool, name, given));
       if (prepared === undefined) return false;
       options.signal?.throwIfAborted();
-      const update = seedUpdate(prepared, name, incarnation + 1, hasOlderPeers());
+      const update = seedUpdate(prepared, name, incarnation + 1);
       const { state } = await document.submit({ update, incarnation, stateVector: EMPTY_STATE }, options);
       return state === "saved" || undefined;
     });

@@ -23,7 +23,7 @@ interface RevertSource {
   readonly source: Incarnation;
 }
 
-interface RevertTarget extends Pick<DocumentRow, "incarnation">, Pick<Revert, "ignoresIdentity"> {
+interface RevertTarget extends Pick<DocumentRow, "incarnation"> {
   readonly fence: ReadonlySet<number>;
 }
 
@@ -39,7 +39,7 @@ export interface RevertEdit {
 }
 
 /** Yjs throws on content that it cannot read. */
-export function prepareRevert(store: PastStore, name: string, timeMs: number, ignoresIdentity = false): PreparedRevert {
+export function prepareRevert(store: PastStore, name: string, timeMs: number): PreparedRevert {
   const past = readPast(store, name, timeMs);
   if (past.state === "gone" || past.state === "absent" || past.state === "erased") return past;
   if (past.state === "deleted") return { state: "deleted" };
@@ -49,7 +49,7 @@ export function prepareRevert(store: PastStore, name: string, timeMs: number, ig
   // In quarantine, the loss is reported, and the edit only undoes later changes to what remains.
   if ((past.damaged || later?.damage !== undefined) && !(same && row.quarantined)) return { state: "damaged" };
   const present = same ? undefined : readPast(store, name, Number.MAX_SAFE_INTEGER);
-  const edit = revertEdit({ ...row, ignoresIdentity, fence: decodeFence(row.fence ?? new Uint8Array()) }, parts, {
+  const edit = revertEdit({ ...row, fence: decodeFence(row.fence ?? new Uint8Array()) }, parts, {
     incarnation: same ? "same" : "other",
     parts: later?.parts ?? (present !== undefined && "parts" in present ? present.parts : []),
   });
@@ -58,10 +58,10 @@ export function prepareRevert(store: PastStore, name: string, timeMs: number, ig
 
 /** The edit that gives a document the content of `past`. Peers that restore the same content agree on it. */
 export function revertEdit(
-  { incarnation, fence, ignoresIdentity }: RevertTarget,
+  { incarnation, fence }: RevertTarget,
   past: Revert["past"],
   present: Revert["present"],
 ): RevertEdit | { readonly state: "same" } {
-  const { update, stateVector } = revertUpdate({ past, present, fence, ignoresIdentity });
+  const { update, stateVector } = revertUpdate({ past, present, fence });
   return update === undefined ? { state: "same" } : { state: "edit", update, incarnation, stateVector };
 }

@@ -40,8 +40,6 @@ export type Revert = Writer & {
    * the parts are its current incarnation (none while it is deleted).
    */
   readonly present: { readonly incarnation: "same" | "other"; readonly parts: readonly Uint8Array[] };
-  /** Makes the edit of releases up to 0.6.0, because such a peer may restore the same content. */
-  readonly ignoresIdentity?: boolean | undefined;
 };
 
 const NO_DELETES = new Uint8Array(0);
@@ -52,7 +50,7 @@ const PARTS_MAX = 16;
  * Returns the edit to apply to the current document, and that document's encoded state vector. `update` is undefined if
  * the content is already equal. Errors from Yjs propagate.
  */
-export function revertUpdate({ past, present, ignoresIdentity = false, ...writer }: Revert): {
+export function revertUpdate({ past, present, ...writer }: Revert): {
   readonly update: Uint8Array | undefined;
   readonly stateVector: Uint8Array;
 } {
@@ -74,7 +72,7 @@ export function revertUpdate({ past, present, ignoresIdentity = false, ...writer
     const told = same && describeDoc(source, instant.view) === wanted;
     const then = told || !same ? source : loadDoc(past, NO_DELETES, { gc: false });
     const view = told ? instant.view : isLive;
-    const reverter = new Reverter(transaction, view, instant.clocks, ignoresIdentity);
+    const reverter = new Reverter(transaction, view, instant.clocks);
     for (const name of union(then.share, target.share)) {
       reverter.revert(target.get(name) as SharedType, then.get(name) as SharedType);
     }
@@ -116,10 +114,8 @@ class Reverter {
   readonly #transaction: Y.Transaction;
   /** Selects the source items that were visible at the earlier time. */
   readonly #then: View;
-  readonly #ignoresIdentity: boolean;
 
-  constructor(transaction: Y.Transaction, then: View, clocks: Instant["clocks"], ignoresIdentity: boolean) {
-    this.#ignoresIdentity = ignoresIdentity;
+  constructor(transaction: Y.Transaction, then: View, clocks: Instant["clocks"]) {
     this.#transaction = transaction;
     this.#clocks = clocks;
     this.#then = then;
@@ -129,7 +125,7 @@ class Reverter {
   revert(target: SharedType, source: SharedType): void {
     const gaps = this.#gaps(target, source);
     const isReplaced = gaps.some(({ old, fresh }) => old.some(typeOf) && fresh.some(typeOf));
-    const mayPair = isReplaced && !this.#ignoresIdentity ? pairing(source, this.#then, target) : isSameKind;
+    const mayPair = isReplaced ? pairing(source, this.#then, target) : isSameKind;
     for (const gap of gaps) this.#close(target, gap, mayPair);
     for (const key of union(source._map, target._map)) this.#revertEntry(target, source, key);
   }
@@ -187,7 +183,7 @@ class Reverter {
     const fresh = entryOf(target, key, isLive);
     const [was, is] = [typeOf(old), typeOf(fresh)];
     if (old === undefined) return fresh?.delete(this.#transaction);
-    const isOther = was !== is && !this.#ignoresIdentity && areDistinct(identityOf(was, this.#then), identityOf(is));
+    const isOther = was !== is && areDistinct(identityOf(was, this.#then), identityOf(is));
     if (isSameKind(old, fresh) && !isOther) return this.revert(is!, was!);
     if (old === fresh) return;
     const text = unitTexts(old.content, this.#then).join("");

@@ -68,7 +68,6 @@ it("[API38] each incarnation of each document, and each content, gets its own cl
   for (const id of writers) expect(id).toBeLessThan(2 ** 32);
   // Peers of different releases have to agree on it.
   expect(writerOf(seeds[0]!)).toBe(34846569);
-  expect(writerOf(seedUpdate(prepareSeed(update("a")), "n", 1, true))).toBe(5099881648808058);
 });
 
 it("[API38] empty content gives no seed, and a partial document is rejected", () => {

@@ -246,7 +246,7 @@ function targetOf(
   parts: readonly Uint8Array[],
   late?: LateContent,
 ): EditTarget {
-  const { base, own, release, shared, author, isPlain = false } = request;
+  const { base, own, shared, author, isPlain = false } = request;
   const { incarnation } = current;
   const usesOwnIds = isPlain || isFrequent(request, incarnation);
   const mark = request.isImport === true ? ("import" as const) : ("write" as const);
@@ -262,7 +262,6 @@ function targetOf(
     baseKind: base === undefined ? undefined : typeof base === "object" ? ("version" as const) : ("read" as const),
     loaded: current.loaded?.doc,
     own: usesOwnIds ? ownIds : undefined,
-    release,
     shared,
     author,
     mark,

@@ -31,8 +31,6 @@ export interface ContentEdit extends RootEdit {
   readonly own?: OwnWrites | undefined;
   /** Set for a plain-text request. It is an edit like any user's, which counts again if it is repeated. */
   readonly isPlain?: boolean | undefined;
-  /** The minor version of the oldest release that may also get the request, if that is an earlier one. */
-  readonly release?: number | undefined;
 }
 
 /** A write that has moved or deleted blocks. */

@@ -31,7 +31,6 @@ export interface PeerContentParts extends SmallWritesParts {
   readonly editorSchema: string | undefined;
   readonly ignoreConflicts: readonly string[];
   readonly tasks: TaskRunner;
-  readonly oldestRelease: () => number | undefined;
   /** Returns undefined if the document has no version with this id. */
   readonly readVersion: (name: string, id: string) => Promise<VersionState | undefined>;
   /** `show` takes the id of a version, or a base. */
@@ -234,7 +233,6 @@ export class PeerContent {
     } = options;
     const { editorSchema: schema, ignoreConflicts: ignored } = this.#parts;
     const author = shared === true && base === undefined && isImport !== true ? principal : undefined;
-    const release = this.#parts.oldestRelease();
     return {
       root,
       format,
@@ -253,7 +251,6 @@ export class PeerContent {
       isFile,
       lineBreaks,
       author,
-      release,
     };
   }
 

@@ -23,7 +23,7 @@ export type HistoryRequest =
     })
   | (ArrivalTime & { readonly ask: "list"; readonly query: PastQuery })
   | { readonly ask: "history"; readonly name: string; readonly query: HistoryQuery }
-  | (ArrivalTime & { readonly ask: "revert"; readonly name: string; readonly ignoresIdentity: boolean });
+  | (ArrivalTime & { readonly ask: "revert"; readonly name: string });
 
 export type HistoryAnswer =
   /** The requested time is imprecise, and the content changed within its range. */
@@ -65,7 +65,7 @@ function answer(store: SqliteStore, question: HistoryRequest): HistoryAnswer {
       return { state: "told", history };
     }
     case "revert": {
-      const prepared = prepareRevert(store, question.name, question.timeMs, question.ignoresIdentity);
+      const prepared = prepareRevert(store, question.name, question.timeMs);
       if (prepared.state === "damaged") requestQuarantine(store, question.name);
       return prepared;
     }

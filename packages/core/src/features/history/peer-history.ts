@@ -47,7 +47,6 @@ export interface PeerHistoryParts {
   readonly tasks: TaskRunner;
   readonly store: Store;
   readonly assertOpen: () => void;
-  readonly hasOlderPeers: (through: 6) => boolean;
 }
 
 export class PeerHistory {
@@ -93,7 +92,7 @@ export class PeerHistory {
     checkName(name);
     const place = this.#locate(instant);
     return this.applyRevert(name, options, async () => {
-      const answer = await this.#ask({ ...place, ask: "revert", name, ignoresIdentity: this.#parts.hasOlderPeers(6) });
+      const answer = await this.#ask({ ...place, ask: "revert", name });
       if (answer.state === "same" || answer.state === "edit") return answer;
       throw refusal(name, place.timeMs, answer);
     });

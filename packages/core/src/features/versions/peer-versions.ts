@@ -43,7 +43,6 @@ export interface PeerVersionsParts {
   readonly history: PeerHistory;
   readonly recorder: AuthorRecorder;
   readonly assertOpen: () => void;
-  readonly hasOlderPeers: (through: 6) => boolean;
 }
 
 export class PeerVersions {
@@ -146,7 +145,7 @@ export class PeerVersions {
     const { writer, history } = this.#parts;
     let hasCaughtUp = false;
     const result = await history.applyRevert(name, options, async () => {
-      const prepared = await this.#run("prepareRestore", name, id, content, this.#parts.hasOlderPeers(6));
+      const prepared = await this.#run("prepareRestore", name, id, content);
       if (prepared.state !== "behind") return withFiles ? prepared : { ...prepared, source: 0 };
       // These are other users' edits, so they are written without a name, as if they had been replicated.
       const { by, timeoutMs, signal, copies } = options;

@@ -104,7 +104,6 @@ function prepareRestore(
   name: string,
   id: string,
   content: Uint8Array | undefined,
-  ignoresIdentity: boolean,
 ): ((RevertEdit | { state: "same" }) & { source: Incarnation }) | ({ state: "behind" } & Omit<RevertEdit, "state">) {
   const version = readKnownVersion(store, name, id);
   const update = content ?? version.update;
@@ -124,7 +123,7 @@ function prepareRestore(
     return { state: "behind", update, incarnation, stateVector: Uint8Array.of(0) };
   }
   const parts = present === undefined ? [] : [encodeCopy(present.parts(), present.deleteSet(), false)];
-  const edit = revertEdit({ incarnation, ignoresIdentity, fence: fenceOf(store.readDocument(name)) }, [update], {
+  const edit = revertEdit({ incarnation, fence: fenceOf(store.readDocument(name)) }, [update], {
     incarnation: isRelated ? "same" : "other",
     parts,
   });

@@ -4,7 +4,6 @@ import * as Y from "yjs";
 import { LONG } from "@yarrow/testing/rounds";
 import { editRoot } from "@yarrow/content/src/convert.ts";
 import { recordEdit } from "@yarrow/content/src/record-edit.ts";
-import { OlderPeers } from "../../../src/documents/older-peers.ts";
 import { OwnClients, OwnWritesTable } from "../../../src/documents/own-clients.ts";
 import { askPeer } from "../../ask.ts";
 import { openCaches } from "../../caches.ts";
@@ -131,57 +130,9 @@ describe("the client ids of a peer", () => {
     expect(record({ fence: new Set([client]) }).client).not.toBe(client);
     expect(record({ current: [Y.encodeStateAsUpdate(other)] }).client).not.toBe(client);
   });
-
-  it("[EDT92] equal those of release 0.2 while such a peer is known, whose writes are recognized afterwards", () => {
-    const edit = { format: "markdown", source: "# Plan\n\nOne **step**.", check: true };
-    const record = (target) =>
-      recordEdit({ name: "a", incarnation: 1, fence: new Set(), current: [], base: [], ...target }, (doc, draft) =>
-        editRoot(doc, edit, draft),
-      );
-    const { client, update } = record({ release: 2 });
-    // Release 0.2.0 writes this content, and the next, under these ids.
-    expect(client).toBe(5929130377457455);
-    expect(record({ current: [update] })).toMatchObject({ client, changed: false });
-    edit.source = "## Plan\n\nFirst.\n\nOne more **step**.\n\nLast.";
-    expect(record({ release: 2, base: [update], current: [update] }).client).toBe(7821467591496932);
-
-    let [links, now] = [[{ peerId: "old", release: "0.2.0" }], 0];
-    const older = new OlderPeers({ helloOf: () => links[0] }, () => now);
-    const after = (kind, next) => ((links = next), older.observe({ kind, peerId: "old" }), older.exist());
-    const old = links;
-    expect([after("link-up", old), after("link-down", [])]).toEqual([true, true]);
-    expect(after("link-up", [{ ...old[0], release: "0.3.0" }])).toBe(false);
-    expect([after("link-up", [{ ...old[0], release: "0.5.0" }]), older.exist(5)]).toEqual([false, true]);
-    expect([after("link-up", [{ ...old[0], release: "0.6.0" }]), older.exist(5)]).toEqual([false, false]);
-    expect(older.oldest()).toBe(6);
-    expect([after("link-up", [{ ...old[0], release: "0.7.0" }]), older.oldest()]).toEqual([false, undefined]);
-    expect([after("link-up", old), after("link-down", [])]).toEqual([true, true]);
-    now += 25 * 3_600_000;
-    expect(older.exist()).toBe(false);
-  });
 });
 
 describe("a repeated write", () => {
-  // Release 0.5.0 writes these texts under these ids.
-  it.each([
-    [400, 2224587833],
-    [1200, 1673491890],
-  ])("[EDT2] of %i lines appears once if release 0.5.0 has applied it", async (length, client) => {
-    const lines = (word) =>
-      Array.from({ length }, (_, at) => `line ${at} has ${at % 2 ? word : "no"} words\n`).join("");
-    const [peer, doc] = [await startPeer(), Object.assign(new Y.Doc(), { clientID: 1 })];
-    doc.getText("text").insert(0, lines("few"));
-    const [parts, source] = [[Y.encodeStateAsUpdate(doc)], lines("a great many")];
-    await peer.importUpdate("a", parts[0]);
-    const { base } = await peer.read("a", { format: "text" });
-    const target = { name: "a", incarnation: 1, fence: new Set(), current: parts, base: parts, release: 5 };
-    const earlier = recordEdit(target, (copy, draft) => editRoot(copy, { format: "text", source }, draft));
-    expect(earlier.client).toBe(client);
-    await peer.importUpdate("a", earlier.update);
-    expect(await peer.write("a", source, { format: "text", base })).toMatchObject({ changed: false });
-    expect(await contentOf(peer, "a", { format: "text" })).toBe(source);
-  });
-
   it("[CNT3] appears once if it creates a document on both sides of a partition", async () => {
     const [here, there] = await startLine(2);
     await here.pauseLinks(true);

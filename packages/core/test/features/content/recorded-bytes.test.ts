@@ -1,40 +1,26 @@
 /**
- * The bytes of writes, seeds, loads and reverts are a format. Their client ids are hashes of the edit, so a release that
- * made another edit for the same request would double the text of a request that is repeated at an older peer.
+ * The bytes of writes, seeds, loads and reverts are a format. Their client ids are hashes of the edit, so two peers that
+ * made different edits for one request would double its text if the request is repeated at both.
  *
- * `recorded-bytes.json` has a hash of the document after each step, as releases 0.3.0 to 0.6.0 produced it. Where a later
- * release has corrected that step or an earlier one, it has a second entry. To add those, run this file with YARROW_RECORD=1.
+ * `recorded-bytes.json` has a hash of the document after each step. To record steps that have no entry yet, run this file
+ * with YARROW_RECORD=1.
  */
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
+import { beforeAll, describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import { LONG } from "@yarrow/testing/rounds";
 import { createRandom } from "@yarrow/replica/test/document/random-edits.ts";
-import { OlderPeers } from "../../../src/documents/older-peers.ts";
 import { startSharedPeer } from "../../peers.ts";
 import { KINDS, editAsUser, sharedRecord } from "./recorded-content.ts";
 
 const FILE = new URL("recorded-bytes.json", import.meta.url);
 const RECORD = JSON.parse(readFileSync(FILE, "utf8"));
 const SEEDS = [1, 2, 3, 4];
-/**
- * Beside an older peer, this write meets text that was both moved and changed, which is not followed (EDT19). The hashes
- * are those that release 0.6.0 produces without that write.
- */
-const AFTER_REFUSAL = {
-  "Delta 1: second write from that base": "YARROW_BASE_UNKNOWN",
-  "Delta 1: write during edits": "d2214b60fa0c",
-  "Delta 1: write during more edits": "5ad4b9386b6e",
-  "Delta 1: revert": "14155d210816",
-  "Delta 1: restore": "150f953f0b13",
-};
 
 const loadable = new Map();
 let peer;
-/** Set while the peer writes as it does beside a peer of that release. */
-let older;
 
 async function stored(name) {
   const doc = new Y.Doc();
@@ -57,18 +43,14 @@ function recorder(name) {
 }
 
 function recorded(outcomes) {
-  if (process.env.YARROW_RECORD === "1" && older === undefined) {
-    for (const [key, outcome] of outcomes)
-      RECORD[`${key}, corrected`] = (RECORD[key] ??= outcome) === outcome ? undefined : outcome;
+  if (process.env.YARROW_RECORD === "1") {
+    for (const [key, outcome] of outcomes) RECORD[key] ??= outcome;
     writeFileSync(FILE, `${JSON.stringify(RECORD, undefined, 2)}\n`);
   }
-  return outcomes.map(([key]) => [
-    key,
-    (older === undefined ? RECORD[`${key}, corrected`] : AFTER_REFUSAL[key]) ?? RECORD[key],
-  ]);
+  return outcomes.map(([key]) => [key, RECORD[key]]);
 }
 
-/** Each step has its own random numbers, so that a corrected entry affects as few others as possible. */
+/** Each step has its own random numbers, so that a changed entry affects as few others as possible. */
 const randomFor = (text) => createRandom(createHash("sha256").update(text).digest().readUInt32BE());
 
 /** The time of a document's last change. Later changes have a later time. */
@@ -115,16 +97,11 @@ async function play(name, kind) {
   return outcomes;
 }
 
-describe.each([["the recorded bytes"], ["the recorded bytes beside a peer of 0.6.0", 6]])("%s", (_, release) => {
+describe("the recorded bytes", () => {
   beforeAll(async () => {
     const shared = await startSharedPeer({ load: ({ name }) => loadable.get(name) ?? "empty" });
     ({ peer } = shared);
     return shared.close;
-  });
-
-  beforeEach(() => {
-    const oldest = vi.spyOn(OlderPeers.prototype, "oldest").mockReturnValue((older = release));
-    return () => oldest.mockRestore();
   });
 
   it.each(Object.keys(KINDS))("[CNT5] are those of writes, reverts and restores of %s", LONG, async (kind) => {
@@ -158,8 +135,4 @@ describe.each([["the recorded bytes"], ["the recorded bytes beside a peer of 0.6
     const outcomes = [...load.outcomes, ...empty.outcomes];
     expect(outcomes).toEqual(recorded(outcomes));
   });
-});
-
-it("[CNT5] the first edit of a document has no second entry, because sites that have never met may both make it", () => {
-  expect(Object.keys(RECORD).filter((key) => /: (create|seed|load), corrected$/.test(key))).toEqual([]);
 });

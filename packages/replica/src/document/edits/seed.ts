@@ -20,7 +20,7 @@ import { loadDoc } from "../values/load-doc.ts";
 import { findClients, scanUpdate } from "../encoding/scan-update.ts";
 import { MERGED_LIMITS, UPDATE_LIMITS, type UpdateLimits } from "../encoding/update-limits.ts";
 
-/** Releases up to 0.2 derive ids between this value and 2^53, which all encode to the same number of bytes. */
+/** The placeholder id of a prepared seed. Stored documents may have a seed with a larger id, which has no marker. */
 const FIRST_WIDE_ID = 2 ** 52;
 /** How far a marker lies below its seed's id. */
 const MARKER_DISTANCE = 104_729;
@@ -34,17 +34,11 @@ export function seedMarker(client: number): number {
   return client - MARKER_DISTANCE;
 }
 
-/** The id that releases up to 0.2 derive from a hash. */
-export function wideId(digest: Uint8Array): number {
-  const hash = viewOf(digest);
-  return FIRST_WIDE_ID + (hash.getUint32(0) % 2 ** 20) * 2 ** 32 + hash.getUint32(4);
-}
-
-/** Adds the marker to an update whose only client has an id from {@link seedId}. A wide id needs none. */
+/** Adds the marker to an update whose only client has an id from {@link seedId}. */
 export function markSeed(update: Uint8Array): Uint8Array {
   const { sections, deletes, deleteSetOffset } = scanUpdate(update, MERGED_LIMITS);
-  const client = sections[0]?.client ?? FIRST_WIDE_ID;
-  if (client >= FIRST_WIDE_ID) return update;
+  const client = sections[0]?.client;
+  if (client === undefined) return update;
   const marker = seedMarker(client);
   return encoding.encode((encoder) => {
     const write = (...numbers: number[]): void => {
@@ -88,18 +82,15 @@ export function prepareSeed(update: Uint8Array, limits: UpdateLimits = UPDATE_LI
   return revertUpdate({ past: [update], present: { incarnation: "other", parts: [] }, clientId: FIRST_WIDE_ID }).update;
 }
 
-/**
- * Turns the result of `prepareSeed` into the first edit of an incarnation, in linear time. With `isWide`, the result
- * equals that of release 0.2.
- */
-export function seedUpdate(prepared: Uint8Array, name: string, incarnation: Incarnation, isWide = false): Uint8Array {
+/** Turns the result of `prepareSeed` into the first edit of an incarnation, in linear time. */
+export function seedUpdate(prepared: Uint8Array, name: string, incarnation: Incarnation): Uint8Array {
   const encoder = encoding.createEncoder();
   encoding.writeVarString(encoder, "yarrow seed 1");
   encoding.writeVarString(encoder, name);
   encoding.writeVarUint(encoder, incarnation);
   encoding.writeVarUint8Array(encoder, sha256(prepared));
   const digest = sha256(encoding.toUint8Array(encoder));
-  return markSeed(replaceClient(prepared, FIRST_WIDE_ID, isWide ? wideId(digest) : seedId(digest)));
+  return markSeed(replaceClient(prepared, FIRST_WIDE_ID, seedId(digest)));
 }
 
 /** Rewrites every mention of a client. The update must have no other client with structs, because they are sorted. */
