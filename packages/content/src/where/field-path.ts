@@ -4,14 +4,6 @@ export function keysOf(path: string): string[] {
   return path.split(/(?<!\\)\./).map((key) => key.replaceAll("\\.", "."));
 }
 
-/**
- * The lists of keys that a plain equality compares. Release 0.5.0 split `a\.b` at its dot, so that reading counts as
- * well.
- */
-export function readingsOf(path: string): string[][] {
-  return path.includes("\\.") ? [keysOf(path), path.split(".")] : [keysOf(path)];
-}
-
 /** Returns undefined if the record has no such field. A path never leads into an array. */
 export function fieldOf(record: unknown, keys: readonly string[]): unknown {
   let value = record;

@@ -169,7 +169,6 @@ class PassRunner {
       ms: performance.now() - started,
       sweptThrough,
       unfilled: table.textIndexes.unfilled,
-      upgradeTasks: table.upgradeTasks.pending,
       done: !more,
     });
     if (more || isFilling) this.#schedule();
@@ -178,15 +177,15 @@ class PassRunner {
   }
 
   #dueCleanup(table: ProjectionTable): Cleanup | undefined {
-    if (this.#requested.has("wipe") || table.upgradeTasks.pending.has("scrub")) return this.#wipe(table);
+    if (this.#requested.has("wipe")) return this.#wipe(table);
     return this.#requested.has("shrink") ? this.#shrink(table) : undefined;
   }
 
   *#wipe(table: ProjectionTable): Cleanup {
     yield* wipeProjection(this.#tenant.setup.folder, table, () => this.#closeTable());
     this.#opened();
-    this.#table!.upgradeTasks.finish("scrub");
-    if (this.#requested.delete("wipe")) this.#tenant.report({ kind: "wiped" });
+    this.#requested.delete("wipe");
+    this.#tenant.report({ kind: "wiped" });
   }
 
   *#shrink(table: ProjectionTable): Cleanup {

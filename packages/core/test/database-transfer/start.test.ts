@@ -1,7 +1,7 @@
 /** What a peer has after a start from a copy, and what it must not have. */
 import { join } from "node:path";
 import Database from "better-sqlite3";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it } from "vitest";
 import { LONG } from "@yarrow/testing/rounds";
 import { awaitedBy, namesAt, put, statusOf } from "../deploys/instances.ts";
 import { cut } from "../features/conflicts/outage.ts";
@@ -77,26 +77,17 @@ it("[DBT1] projects only what the giver's projection lacks", LONG, async () => {
   ]);
 });
 
-it("[DBT1, QRY38] gets no projection until the giver has scrubbed it after an upgrade", LONG, async () => {
+it("[DBT1, QRY38] gets no rows from a projection that may have erased words", LONG, async () => {
   const earlier = await startGiver({ query: true });
   await earlier.close();
-  const reader = new Database(join(earlier.data, "query.db"));
-  onTestFinished(() => void reader.close());
-  reader.exec(`UPDATE documents SET body = '{"copied":true}'; INSERT INTO upgrade_tasks VALUES ('scrub')`);
-  // The scrubbing waits for this transaction.
-  reader.exec("BEGIN; SELECT * FROM documents");
+  const rewrite = new Database(join(earlier.data, "query.db"));
+  rewrite.exec(`UPDATE documents SET body = '{"copied":true}'; INSERT INTO upgrade_tasks VALUES ('scrub')`);
+  rewrite.close();
   const giver = await startLogged([], { data: earlier.data });
-  await giver.search("blue");
-  const receive = async () => {
-    const receiver = await startReceiver([giver], { query: true });
-    await receiver.ready();
-    const { rows } = await receiver.query("SELECT body ->> 'copied' FROM documents");
-    return { outcome: outcomeOf(receiver), rows };
-  };
-  expect(await receive()).toEqual({ outcome: "copy", rows: [[null]] });
-  reader.close();
-  await settle(giver);
-  expect(await receive()).toEqual({ outcome: "copy", rows: [[1]] });
+  const receiver = await startReceiver([giver], { query: true });
+  await receiver.ready();
+  const { rows } = await receiver.query("SELECT body ->> 'copied' FROM documents");
+  expect({ outcome: outcomeOf(receiver), rows }).toEqual({ outcome: "copy", rows: [[null]] });
 });
 
 it("[DBT1] merges a write on a base from before the deploy", LONG, async () => {

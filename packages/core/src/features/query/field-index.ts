@@ -6,17 +6,19 @@
  * together in the order of their values. A missing field has a row too, because such records come first in an order.
  *
  * A folded index has only the rows of the values, without case and accents. It goes by a name that is no valid path, and
- * an empty SQL index records that it exists. Earlier releases take it for a path that has left their settings, and so
- * remove its rows, which they could not keep current.
+ * an empty SQL index records that it exists.
  */
-import { foldField, jsonPathOf, keysOf, readingsOf } from "@yarrow/content/where";
+import { foldField, jsonPathOf, keysOf } from "@yarrow/content/where";
 import type Database from "better-sqlite3";
 import { fieldExpression } from "./projection-schema.ts";
 import { INDEXED_ELEMENTS_MAX, INDEXED_FOLDERS_MAX, PASS_DOCUMENTS_MAX } from "./query-limits.ts";
 import { headOf, sortKeyOf } from "./sort-key.ts";
 
 /** Added to the first byte of a key, so that only the values of fields lie in the range that an order reads. */
-const KINDS = { value: 0x00, element: 0x10, "second reading": 0x20 } as const;
+const KINDS = { value: 0x00, element: 0x10 } as const;
+
+/** The keys from here to `MANY_ELEMENTS` are never written or searched, but a stored index on a path with `\.` may have some. */
+const FIRST_UNUSED_KEY = Buffer.of(0x20);
 
 /** Replaces the rows of an array that has too many elements. Every search for an element also looks it up. */
 export const MANY_ELEMENTS: Buffer = Buffer.of(0x30);
@@ -24,7 +26,7 @@ export const MANY_ELEMENTS: Buffer = Buffer.of(0x30);
 /** No path begins with a dot. */
 const FOLDED = ".folded.";
 
-/** The name of a document, and the JSON of its field in each reading of each path. */
+/** The name of a document, and the JSON of its field at each path. */
 type Fields = readonly [name: string, ...fields: (string | null)[]];
 
 /** What stands for a path's folded index wherever indexed paths are listed or stored. */
@@ -63,6 +65,10 @@ export function replaceIndexes(database: Database.Database, paths: readonly stri
     database.exec(`DROP INDEX ${nameOf(path)}`);
     database.prepare("DELETE FROM field_values WHERE path = ?").run(path);
   }
+  // No change of a document removes these rows, so they would keep its values after an erasure.
+  const removeUnused = database.prepare("DELETE FROM field_values WHERE path = ? AND key >= ? AND key < ?");
+  for (const path of existing.filter((one) => one.includes("\\.")))
+    removeUnused.run(path, FIRST_UNUSED_KEY, MANY_ELEMENTS);
   const added = paths.filter((path) => !existing.includes(path));
   if (added.length === 0) return;
   for (const path of added) {
@@ -83,19 +89,17 @@ export function replaceIndexes(database: Database.Database, paths: readonly stri
 
 /** Keeps the rows of `field_values` for some paths equal to the bodies in `documents`. */
 export class FieldValues {
-  /** Each path with the range of its readings among the fields. */
-  readonly #paths: readonly { readonly path: string; readonly from: number; readonly to: number }[];
+  readonly #paths: readonly string[];
   readonly #read: Database.Statement<unknown[], Fields>;
-  readonly #jsonPaths: string[] = [];
+  readonly #jsonPaths: readonly string[];
   readonly #insert: Database.Statement;
   readonly #delete: Database.Statement;
 
   constructor(database: Database.Database, paths: readonly string[]) {
-    this.#paths = paths.map((path) => {
-      const from = 1 + this.#jsonPaths.length;
-      const readings = path.startsWith(FOLDED) ? [keysOf(path.slice(FOLDED.length))] : readingsOf(path);
-      return { path, from, to: 1 + this.#jsonPaths.push(...readings.map(jsonPathOf)) };
-    });
+    this.#paths = paths;
+    this.#jsonPaths = paths.map((path) =>
+      jsonPathOf(keysOf(path.startsWith(FOLDED) ? path.slice(FOLDED.length) : path)),
+    );
     const columns = this.#jsonPaths.map(() => ", body -> ?").join("");
     this.#read = database
       .prepare<unknown[], Fields>(`SELECT name${columns} FROM documents WHERE id = ? AND error IS NULL`)
@@ -115,9 +119,10 @@ export class FieldValues {
     const name = (before ?? after)?.[0] ?? "";
     const folders = foldersOf(name);
     if (folders.length === 0) return;
-    for (const { path, from, to } of this.#paths) {
-      const [old, fresh] = [before?.slice(from, to), after?.slice(from, to)];
-      if (old !== undefined && old.every((json, at) => json === fresh?.[at])) continue;
+    for (const [at, path] of this.#paths.entries()) {
+      const old = before?.[1 + at];
+      const fresh = after?.[1 + at];
+      if (old === fresh) continue;
       for (const key of keysOfField(path, old)) for (const folder of folders) this.#delete.run(folder, path, key, name);
       for (const key of keysOfField(path, fresh))
         for (const folder of folders) this.#insert.run(folder, path, key, name, id);
@@ -125,12 +130,12 @@ export class FieldValues {
   }
 }
 
-function keysOfField(path: string, readings: readonly (string | null)[] | undefined): Buffer[] {
-  if (readings === undefined) return [];
-  const [value, second] = readings.map((json): unknown => (json === null ? undefined : JSON.parse(json)));
+/** `json` is null if the record lacks the field, and undefined if there is no record. */
+function keysOfField(path: string, json: string | null | undefined): Buffer[] {
+  if (json === undefined) return [];
+  const value: unknown = json === null ? undefined : JSON.parse(json);
   if (path.startsWith(FOLDED)) return [indexKeyOf(foldField(value), "value")];
   const keys = [indexKeyOf(value, "value")];
-  if (second !== undefined) keys.push(indexKeyOf(second, "second reading"));
   if (!Array.isArray(value)) return keys;
   const elements = [...new Set(value.filter((element) => element === null || typeof element !== "object"))];
   if (elements.length > INDEXED_ELEMENTS_MAX) return [...keys, MANY_ELEMENTS];

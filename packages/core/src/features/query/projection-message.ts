@@ -3,7 +3,6 @@ import type { ArrivalSequence, DocumentId } from "@yarrow/replica";
 import type { NameScope } from "../../scopes/served-names.ts";
 import type { Touch } from "./index-demand.ts";
 import type { Demand, PrefixSequences } from "./pass-planner.ts";
-import type { UpgradeTask } from "./projection-upgrade.ts";
 import type { TextIndex, Unfilled } from "./text-indexes.ts";
 
 export interface ProjectionSetup {
@@ -61,7 +60,6 @@ export type ProjectionReport =
       /** The document id that the initial build has reached. Undefined once the projection is complete. */
       readonly sweptThrough: DocumentId | undefined;
       readonly unfilled: Unfilled;
-      readonly upgradeTasks: ReadonlySet<UpgradeTask>;
       readonly lastDocument: DocumentId;
       readonly done: boolean;
     }

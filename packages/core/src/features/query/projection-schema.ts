@@ -3,7 +3,8 @@
  * `field_values` is described in `field-index.ts`. `projection` records how far the file has caught up.
  * `text-indexes.ts` decides when the full-text indexes are filled.
  *
- * A file of another version is rebuilt from the stored documents, unless `projection-upgrade.ts` can keep its rows.
+ * A file of another version is rebuilt from the stored documents. So is one with a row in `upgrade_tasks`.
+ * Nothing writes that table, but it is part of this version, and a database transfer compares the whole schema.
  */
 import { keysOf } from "@yarrow/content/where";
 import { INDEX_BUFFER_BYTES } from "./query-limits.ts";
@@ -21,7 +22,7 @@ export const PROJECTION_VERSION = 5;
  * One index cannot serve both SQL and searches. SQL's `snippet` and `highlight` need an index of the original text, and
  * the driver cannot register a tokenizer.
  */
-export const TEXT_SCHEMA: string = `
+const TEXT_SCHEMA: string = `
 CREATE VIRTUAL TABLE documents_fts USING fts5 (
   name UNINDEXED, text, content = 'documents', content_rowid = 'id', tokenize = 'unicode61 remove_diacritics 2'
 );

@@ -15,7 +15,6 @@ import { createDataFile } from "../../base/files/private-file.ts";
 import { FieldValues, indexedPaths, replaceIndexes } from "./field-index.ts";
 import { FULL_TEXT_TABLES, compactIndexes, purgeIndexes } from "./index-merge.ts";
 import { PROJECTION_FILE, PROJECTION_SCHEMA, PROJECTION_VERSION } from "./projection-schema.ts";
-import { UPGRADABLE_VERSION, UpgradeTasks, upgradeSchema } from "./projection-upgrade.ts";
 import { CLEANUP_STEP_PAGES } from "./query-limits.ts";
 import { TextIndexes, markUnfilled, readVersion } from "./text-indexes.ts";
 import { hasDictionaries } from "./words.ts";
@@ -50,7 +49,6 @@ const BUSY_TIMEOUT_MS = 5_000;
 
 export class ProjectionTable {
   readonly textIndexes: TextIndexes;
-  readonly upgradeTasks: UpgradeTasks;
   readonly #database: Database.Database;
   readonly #sequenceOf: Database.Statement<[number], number>;
   readonly #write: Database.Statement;
@@ -62,18 +60,16 @@ export class ProjectionTable {
   #fields: FieldValues;
   #position: ProjectionPosition | undefined;
 
-  /** Opens the file, and upgrades or recreates it if it has another version. Throws SQLite's error if it is damaged. */
+  /** Opens the file, and recreates it if it cannot be used as it is. Throws SQLite's error if it is damaged. */
   constructor(folder: string) {
     const file = path.join(folder, PROJECTION_FILE);
     let database = open(file);
     const { version, hasUnfilled } = readVersion(database);
-    if (Math.abs(version) === UPGRADABLE_VERSION) {
-      changeSchema(database, () => upgradeSchema(database, storedVersion()));
-    } else if (version !== storedVersion()) {
+    if (version !== storedVersion() || hasUpgradeTasks(database)) {
       database.close();
       removeProjection(folder);
       database = open(file);
-      changeSchema(database, () => createSchema(database, version !== 0 && !hasUnfilled));
+      createSchema(database, version !== 0 && !hasUnfilled);
     }
     this.#database = database;
     this.#sequenceOf = database.prepare<[number], number>("SELECT sequence FROM documents WHERE id = ?").pluck();
@@ -88,7 +84,6 @@ export class ProjectionTable {
     this.#writeAttributes = database.prepare("INSERT OR REPLACE INTO shown_attributes VALUES (?, ?)");
     this.#removeAttributes = database.prepare("DELETE FROM shown_attributes WHERE id = ?");
     this.textIndexes = new TextIndexes(database);
-    this.upgradeTasks = new UpgradeTasks(database);
     this.#moveTo = database.prepare(
       "INSERT OR REPLACE INTO projection (id, cursor, sequence, swept_through) VALUES (1, ?, ?, ?)",
     );
@@ -182,7 +177,7 @@ export class ProjectionTable {
 
   /**
    * Merges the indexes and returns free pages to the file system. It yields between transactions, and needs space only
-   * for the log of one. Returns false if the disk is too full to convert a file of an earlier release for this.
+   * for the log of one. Returns false if the disk is too full to give the file incremental vacuum, which this needs.
    */
   *shrink(): Generator<void, boolean, void> {
     const database = this.#database;
@@ -240,19 +235,23 @@ export function removeProjection(folder: string): void {
   for (const suffix of ["", "-wal", "-shm"]) removeSync(path.join(folder, PROJECTION_FILE + suffix), { force: true });
 }
 
+/** A file with a row in `upgrade_tasks` may lack attributes, and may have erased words in its free space. */
+function hasUpgradeTasks(database: Database.Database): boolean {
+  return database.prepare("SELECT 1 FROM upgrade_tasks").get() !== undefined;
+}
+
 /** Closes the database if this fails, as it does on a full disk. The thread lives on for other peers. */
-function changeSchema(database: Database.Database, change: () => void): void {
+function createSchema(database: Database.Database, keepsTextIndexes: boolean): void {
+  const create = (): void => {
+    database.exec(`${PROJECTION_SCHEMA} PRAGMA user_version = ${storedVersion()}`);
+    if (!keepsTextIndexes) markUnfilled(database);
+  };
   try {
-    database.transaction(change).immediate();
+    database.transaction(create).immediate();
   } catch (error) {
     database.close();
     throw error;
   }
-}
-
-function createSchema(database: Database.Database, keepsTextIndexes: boolean): void {
-  database.exec(`${PROJECTION_SCHEMA} PRAGMA user_version = ${storedVersion()}`);
-  if (!keepsTextIndexes) markUnfilled(database);
 }
 
 function open(file: string): Database.Database {

@@ -22,7 +22,6 @@ import { CommitMarks } from "./commit-marks.ts";
 import { IndexDemand } from "./index-demand.ts";
 import type { CatchUp, IsUnchanged } from "./index-demand.ts";
 import type { Progress, ProjectionCommand, ProjectionReport, ProjectionSetup } from "./projection-message.ts";
-import type { UpgradeTask } from "./projection-upgrade.ts";
 import {
   DEFERRAL_MS_MAX,
   IMPORT_NEW_DOCUMENTS_MIN,
@@ -35,7 +34,6 @@ import {
   PROJECTION_RETRY_MIN_MS,
   PROJECTION_STUCK_MS,
 } from "./query-limits.ts";
-import { TEXT_INDEXES } from "./text-indexes.ts";
 import type { TextIndex, Unfilled } from "./text-indexes.ts";
 
 export interface ProjectionOptions {
@@ -69,8 +67,7 @@ export class Projection {
   /** The full-text indexes that have been asked for. */
   readonly #textIndexes = new Set<TextIndex>();
   #unfilled: Unfilled = new Map();
-  /** Undefined until the thread has reported them. */
-  #upgradeTasks: ReadonlySet<UpgradeTask> | undefined;
+  #isFileChecked = false;
   #lastDocument: DocumentId = 0;
   #tenancy: Tenancy<ProjectionCommand> | undefined;
   /** Resolves when no earlier tenancy uses the folder any more. */
@@ -134,9 +131,9 @@ export class Projection {
     return this.#sequence < this.#delayedThrough || this.#isIdleOnPurpose();
   }
 
-  /** Whether the thread may scrub the file without a call of {@link wipe}, as it does after an upgrade. */
-  get mayScrubUnasked(): boolean {
-    return this.#upgradeTasks?.has("scrub") ?? true;
+  /** Whether the thread has opened the file. Until then, the file may have erased words, and may be replaced. */
+  get isFileChecked(): boolean {
+    return this.#isFileChecked;
   }
 
   /** Identifies the projection's content: the same query on the same version gives the same rows. */
@@ -150,9 +147,7 @@ export class Projection {
   }
 
   get state(): ProjectionState {
-    return this.stateFor(
-      TEXT_INDEXES.filter((index) => this.#textIndexes.has(index) || this.#upgradeTasks?.has(index) === true),
-    );
+    return this.stateFor([...this.#textIndexes]);
   }
 
   /** The state for a query that reads these full-text indexes. Filling one counts as building. */
@@ -276,7 +271,7 @@ export class Projection {
     const { state } = this;
     if (state.state === "failing") return `retrying after a failure (${state.detail})`;
     if (state.state === "building") return "building the index for queries";
-    if (this.mayScrubUnasked) return "scrubbing free space";
+    if (!this.#isFileChecked) return "opening the index for queries";
     return this.#following || this.#isBehind() ? "indexing recent writes" : undefined;
   }
 
@@ -415,7 +410,7 @@ export class Projection {
     this.#demand.confirm(sequence, report.reached, report.lastTouch);
     this.#marks.projected(sequence, this.#options.scheduler.now());
     this.#unfilled = unfilled;
-    this.#upgradeTasks = report.upgradeTasks;
+    this.#isFileChecked = true;
     this.#lastDocument = lastDocument;
     this.#state =
       sweptThrough === undefined

@@ -79,8 +79,6 @@ export class Projector {
   #stale: StaleDocuments;
   #lastDocument: DocumentId = 0;
   #cacheMisses = 0;
-  /** After an upgrade: the last document that has been touched in order to read its attributes. */
-  #rereadThrough: DocumentId = 0;
 
   constructor(
     source: ReplicaSource,
@@ -142,32 +140,13 @@ export class Projector {
     };
   }
 
-  /**
-   * Takes one step in filling each of these full-text indexes, and those that an upgrade has emptied. Returns true if
-   * more steps are needed. A pass must run between two calls.
-   */
+  /** Takes one step in filling each of these full-text indexes. Returns true if more steps are needed. */
   fill(wanted: readonly TextIndex[]): boolean {
-    const { textIndexes, upgradeTasks } = this.#table;
-    const isUnfilled = (index: TextIndex): boolean => textIndexes.unfilled.has(index);
-    const due = TEXT_INDEXES.filter((index) => wanted.includes(index) || upgradeTasks.pending.has(index));
-    for (const index of due.filter(isUnfilled)) {
-      if (index === "search_index" && upgradeTasks.pending.has("attributes")) this.#fillWithAttributes();
-      else textIndexes.fill(index, this.#announce);
-    }
-    for (const index of TEXT_INDEXES) if (!isUnfilled(index)) upgradeTasks.finish(index);
-    if (!isUnfilled("search_index")) upgradeTasks.finish("attributes");
-    return due.some(isUnfilled);
-  }
-
-  /** Indexes the documents that the last pass has read again, and leaves the following ones to the next pass. */
-  #fillWithAttributes(): void {
     const { textIndexes } = this.#table;
-    textIndexes.fill("search_index", this.#announce, this.#rereadThrough);
-    if (!textIndexes.unfilled.has("search_index")) return;
-    for (const { id, name } of textIndexes.upcoming("search_index")) {
-      this.touch(name);
-      this.#rereadThrough = id;
-    }
+    const isUnfilled = (index: TextIndex): boolean => textIndexes.unfilled.has(index);
+    for (const index of TEXT_INDEXES)
+      if (wanted.includes(index) && isUnfilled(index)) textIndexes.fill(index, this.#announce);
+    return wanted.some(isUnfilled);
   }
 
   /** The position to continue from. A position that the replica does not recognize forces a rebuild. */

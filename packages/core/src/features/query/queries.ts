@@ -114,7 +114,7 @@ export class Queries {
 
   /** Whether another thread may open the projection's file. It must close the file before {@link wipe} is called. */
   get mayBeCopied(): boolean {
-    return this.#projection?.mayScrubUnasked === false && hasProjection(this.#options.folder);
+    return this.#projection?.isFileChecked === true && hasProjection(this.#options.folder);
   }
 
   get status(): QueryStatus {

@@ -5,7 +5,6 @@
  * 1. An index with a row in `unfilled_indexes` contains exactly the documents up to the id in that row. Any other index
  *    contains all documents.
  * 2. That table exists only while it has rows, and the file's version is then raised by UNFILLED_VERSION_OFFSET.
- *    Releases that do not know the table therefore rebuild the file instead of searching a part of it.
  * 3. A query checks the table in its own snapshot, so an unfilled index never answers.
  */
 import type { DocumentId } from "@yarrow/replica";
@@ -24,9 +23,8 @@ export interface DocumentText extends SearchedText {
   readonly name: string;
 }
 
-export interface UnindexedDocument {
+interface UnindexedDocument {
   readonly id: DocumentId;
-  readonly name: string;
   /** The larger of its stored and its projected size. */
   readonly bytes: number;
 }
@@ -79,7 +77,7 @@ export class TextIndexes {
        FROM documents WHERE id = ?`,
     );
     this.#after = database.prepare(
-      `SELECT id, name, max(bytes, coalesce(octet_length(body), 0)) AS bytes
+      `SELECT id, max(bytes, coalesce(octet_length(body), 0)) AS bytes
        FROM documents WHERE id > ? ORDER BY id LIMIT ${FILL_DOCUMENTS_MAX}`,
     );
     this.#unfilled = readUnfilled(database);
@@ -101,7 +99,7 @@ export class TextIndexes {
   }
 
   /** The documents that the next step adds to an unfilled index. */
-  upcoming(index: TextIndex): UnindexedDocument[] {
+  #upcoming(index: TextIndex): UnindexedDocument[] {
     const documents: UnindexedDocument[] = [];
     let bytes = 0;
     for (const document of this.#after.iterate(this.#unfilled.get(index)!)) {
@@ -113,15 +111,14 @@ export class TextIndexes {
   }
 
   /**
-   * Adds the next documents up to `lastId` to an unfilled index, in a transaction of its own. `announce` is given the id of
+   * Adds the next documents to an unfilled index, in a transaction of its own. `announce` is given the id of
    * each document before it is indexed, and 0 afterwards.
    */
-  fill(index: TextIndex, announce?: (id: DocumentId) => void, lastId: DocumentId = Infinity): void {
+  fill(index: TextIndex, announce?: (id: DocumentId) => void): void {
     const database = this.#database;
     const addNext = (): void => {
       let through = this.#unfilled.get(index)!;
-      for (const { id } of this.upcoming(index)) {
-        if (id > lastId) break;
+      for (const { id } of this.#upcoming(index)) {
         announce?.(id);
         try {
           this.#writers[index].update(id, undefined, this.read(id));

@@ -116,7 +116,7 @@ function bruteForce(records, { prefix, where, sort, fold }) {
   const meets = (data, [path, condition]) =>
     condition instanceof Object
       ? Object.entries(condition).every((operator) => holds(fieldOf(data, PATHS[path]), operator))
-      : [PATHS[path], path.split(".")].some((keys) => fieldOf(data, keys) === condition);
+      : fieldOf(data, PATHS[path]) === condition;
   const keys = PATHS[sort?.replace("-", "")] ?? ["none"];
   const keyOf = (data) => {
     const field = fieldOf(data, keys);

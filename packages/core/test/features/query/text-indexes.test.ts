@@ -10,7 +10,7 @@ import { inFile, put } from "./tables.ts";
 
 const PATIENT = { timeoutMs: 60_000 };
 
-/** How often each index has a word, and whether release 0.7.0 would use the file. */
+/** How often each index has a word, and whether the file lacks the mark of an unfilled index. */
 function inspect(folder, word = "pear") {
   return inFile(folder, (database) => {
     const count = (index) => database.prepare(`SELECT count(*) FROM ${index}(?)`).pluck().get(word);

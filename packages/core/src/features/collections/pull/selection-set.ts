@@ -2,7 +2,7 @@
  * The waiting selections of one prefix. It finds those that a change may concern without visiting the others: by the
  * values that a condition asks for, by each device's filter of names, and by the names that have matched earlier in a poll.
  */
-import { fieldOf, keysOf, readingsOf } from "@yarrow/content/where";
+import { fieldOf, keysOf } from "@yarrow/content/where";
 import { FilterIndex } from "./filter-index.ts";
 import type { RecordValue } from "./record-values.ts";
 import type { Selection } from "./selection.ts";
@@ -94,7 +94,7 @@ export class SelectionSet {
 
 function* requirementsOf({ conditions }: Selection): Generator<Requirement> {
   for (const { path, operator, operand } of conditions) {
-    if (operator === "$eq" || (operator === "=" && readingsOf(path).length === 1)) yield { path, values: [operand] };
+    if (operator === "$eq" || operator === "=") yield { path, values: [operand] };
     if ((operator === "$in" || operator === "$all") && operand.length > 0) yield { path, values: operand };
   }
 }
