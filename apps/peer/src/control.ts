@@ -57,17 +57,13 @@ export function replicasOf(status: StatusReport): string[] {
   return [...(hasOnlySpaces(status) ? [] : [UNLISTED]), ...hostedSpaces(status)];
 }
 
-/** Whether the peer understands `_unlisted`. Release 0.2.0 answers for those documents if a request names no space. */
-export function knowsUnlisted({ spaces, version }: StatusReport): boolean {
-  return Array.isArray(spaces) && version !== "0.2.0";
-}
-
+/** A peer without spaces rejects `_unlisted`, and answers for those documents if a request names no space. */
 async function selectorOf(target: PeerTarget): Promise<string | undefined> {
   if (target.space !== UNLISTED) return target.space;
   const status = await withPeer({ ...target, space: undefined }, (peer) => peer.ask("GET /status")).catch(
     () => undefined,
   );
-  return status === undefined || knowsUnlisted(status) ? UNLISTED : undefined;
+  return status === undefined || Array.isArray(status.spaces) ? UNLISTED : undefined;
 }
 
 /** Whether this is the status of a whole process that keeps no documents outside its spaces. */
@@ -75,7 +71,7 @@ export function hasOnlySpaces({ spaces, clusterId, filling }: StatusReport): boo
   return Array.isArray(spaces) && clusterId === null && filling === null;
 }
 
-/** The names of the spaces that are not away. Earlier releases report no spaces. */
+/** The names of the spaces that are not away. */
 export function hostedSpaces({ spaces }: StatusReport): string[] {
   return (spaces ?? []).filter(({ state }) => state !== "away").map(({ name }) => name);
 }

@@ -161,7 +161,7 @@ async function change(peers: readonly PeerProcess[], documents: number): Promise
       doc.getText("text").insert(10, phrase(20).slice(0, 20));
       const update = Y.encodeStateAsUpdate(doc, before);
       bytes += update.length;
-      await control.importUpdate(documentAt(at), update);
+      await control.ask("POST /documents/{name}", { name: documentAt(at), body: update });
     }
     await control.close();
   };

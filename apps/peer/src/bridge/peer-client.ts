@@ -52,6 +52,6 @@ function errorIn(body: string): string {
   try {
     return (JSON.parse(body) as { readonly error: string }).error;
   } catch {
-    return "the peer runs an older release without bridge support; upgrade it";
+    return "the peer refused the connection without a reason; see its log";
   }
 }

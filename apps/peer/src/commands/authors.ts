@@ -60,7 +60,7 @@ export async function printAuthors(
     ]);
     const parts: string[] = [];
     if (rows.length > 0) parts.push(formatTable(isComparison ? [{ title: "CHANGE" }, ...COLUMNS] : COLUMNS, rows));
-    if (fields === undefined) parts.push("the peer lists no fields: there are too many, or its release is older");
+    if (fields === undefined) parts.push("the peer lists no fields, because there are too many");
     else if (fields.length > 0) parts.push(formatTable(FIELD_COLUMNS, fields));
     await printLine(parts.join("\n\n") || (isComparison ? "the text is the same" : "there is no text"));
     return EXIT_CODES.good;

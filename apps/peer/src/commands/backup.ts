@@ -5,7 +5,7 @@ import type { Part } from "@yarrow/core/command";
 import type { BackupManifest, BackupProgress } from "@yarrow/core";
 import { Option } from "commander";
 import type { Command } from "commander";
-import { knowsUnlisted, replicasOf, withPeer } from "../control.ts";
+import { replicasOf, withPeer } from "../control.ts";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { usageError } from "../failure.ts";
@@ -131,7 +131,7 @@ async function write(
     return await writeBackupSet(resolve(path), replicasOf(status), force, async (space, file) => {
       signal.throwIfAborted();
       const final = backupInSet(path, space);
-      return reportWritten(final, await writeFile(space, file, knowsUnlisted(status) ? resolve(final) : undefined));
+      return reportWritten(final, await writeFile(space, file, resolve(final)));
     });
   } catch (error) {
     if (!(error instanceof YarrowError) || error.code !== "YARROW_PEER_NOT_RUNNING") throw error;

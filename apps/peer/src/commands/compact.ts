@@ -28,10 +28,11 @@ const helpText: readonly Block[] = [
 async function compact(options: ControlOptions): Promise<ExitCode> {
   return reportOnPeer(options, async (peer) => {
     const json = await withSpinner("compacting", peer.compact());
-    const lines = [`compacted ${count(json.documents, "document")}: ${sizes(json.bytesBefore, json.bytesAfter)}`];
-    // A peer of a release before 0.4.0 does not shrink its files.
-    if (Object.hasOwn(json, "warnings"))
-      lines.push(`database files: ${sizes(json.fileBytesBefore, json.fileBytesAfter)}`, ...json.warnings);
+    const lines = [
+      `compacted ${count(json.documents, "document")}: ${sizes(json.bytesBefore, json.bytesAfter)}`,
+      `database files: ${sizes(json.fileBytesBefore, json.fileBytesAfter)}`,
+      ...json.warnings,
+    ];
     return { json, text: lines.join("\n") };
   });
 }

@@ -41,7 +41,6 @@ const PROGRESS_MS = 2_000;
 const KEEP = "Keep this peer's data folder, and promote no peer that has not confirmed.";
 const RETRY = `${KEEP} Remove the cause, and repeat this command. If a peer still lacks data, first run yarrow promote and yarrow wait --equal on this peer.`;
 const WAIT = `${KEEP} The peer goes on sending. Repeat this command to wait for it.`;
-const UPGRADE = `${KEEP} Upgrade the peer, or compare the documents with yarrow wait --equal.`;
 
 export function defineDemote(command: Command, end: (code: ExitCode) => void): void {
   command
@@ -159,13 +158,7 @@ class ConfirmationWait {
   }
 }
 
-function resultOf({ demotion, role, version }: StatusReport): Result {
-  // Earlier releases have no such key.
-  if (demotion === undefined)
-    return {
-      peers: [],
-      failure: { reason: `the peer runs Yarrow ${version}, which cannot confirm one`, hint: UPGRADE },
-    };
+function resultOf({ demotion, role }: StatusReport): Result {
   if (demotion === null) {
     const reason = `the peer was ${role === "writer" ? "promoted" : "restarted"} meanwhile`;
     return { peers: [], failure: { reason, hint: `${KEEP} Repeat this command.` } };

@@ -56,25 +56,20 @@ function describe(
   name: string,
   { was, archive, peers, backups, removedFile, formerNames, renamedTo }: Report,
 ): string[] {
-  const having = (state: OtherPeer["state"]): string[] =>
-    peers.filter((peer) => peer.state === state).map(describePeer);
-  const [told, older, away] = [having("told"), having("older"), having("away")];
+  const told = peers.filter(({ state }) => state === "told");
+  const away = peers.filter(({ state }) => state !== "told").map(describePeer);
   const except = backups.some((file) => /\.damaged-[^/\\]*$/.test(file)) ? ", except those named below" : "";
   const again = was === "erased" ? "; it was already erased" : "";
   return [
     `erased ${printable(name)}: no content is left in this peer's files${except}${again}`,
     ...(removedFile ? [`removed ${printable(removedFile)}, the old file of a repair`] : []),
-    // A peer of an earlier release reports neither list.
-    ...(formerNames ?? []).map((former) => `erased its history under its former name ${printable(former)}`),
-    ...(renamedTo ?? []).map((current) => `not erased: it was renamed, and still exists as ${printable(current)}`),
+    ...formerNames.map((former) => `erased its history under its former name ${printable(former)}`),
+    ...renamedTo.map((current) => `not erased: it was renamed, and still exists as ${printable(current)}`),
     ...(archive === null ? [] : [describeArchive(archive)]),
     ...(told.length > 0
       ? [`${count(told.length, "linked peer")} ${told.length === 1 ? "erases" : "erase"} it, too`]
       : []),
     ...away.map((peer) => `pending: ${peer} will erase it when it reconnects`),
-    ...older.map(
-      (peer) => `not erased: ${peer} runs an older release that only deletes it; it will erase it once upgraded`,
-    ),
     ...backups.map((file) => `not erased: backup ${printable(file)} may contain it`),
     ...(backups.length > 0 ? ["other backups and exports that this peer does not know about may also contain it"] : []),
   ];

@@ -71,8 +71,7 @@ async function expel(given: string, options: ExpelOptions): Promise<ExitCode> {
 function assertNotName(status: StatusReport, given: string): void {
   const { known } = status.members;
   if (known.some(({ peerId, publicKey }) => given === peerId || given === publicKey)) return;
-  // A peer of an earlier release reports no indirect peers.
-  const named = [status, ...known, ...(status.indirect ?? [])].filter(({ name }) => name === given);
+  const named = [status, ...known, ...status.indirect].filter(({ name }) => name === given);
   const ids = known.map(({ peerId }) => peerId).filter((id) => named.some(({ peerId }) => peerId === id));
   if (ids.length === 0) return;
   const message = `"${printable(given)}" is the name of ${ids.length === 1 ? "member" : "members"} ${ids.join(" and ")}`;

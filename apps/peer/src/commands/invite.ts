@@ -25,8 +25,6 @@ import type { Block } from "./help.ts";
 const FOR_MS = 3_600_000;
 /** Limits how long a leaked invitation can be used. */
 const FOR_MS_MAX = 30 * 24 * 3_600_000;
-/** The first peer protocol version that supports peer TLS. */
-const MEMBERS_SINCE = 4;
 
 interface InviteOptions extends ControlOptions {
   readonly role: "writer" | "follower";
@@ -112,14 +110,14 @@ async function own(
   { clusterId, owner, file, isNew }: OwnedCluster,
 ): Promise<void> {
   const linked = status.links.filter(({ state }) => state === "open");
-  const old = linked.filter(({ publicKey, protocol }) => publicKey === null || (protocol ?? 0) < MEMBERS_SINCE);
-  if (old.length > 0) {
-    const names = old.map(({ peerId, url }) => printable(peerId ?? url ?? "unknown")).join(", ");
+  const keyless = linked.filter(({ publicKey }) => publicKey === null);
+  if (keyless.length > 0) {
+    const names = keyless.map(({ peerId, url }) => printable(peerId ?? url ?? "unknown")).join(", ");
     throw new YarrowError(
-      "YARROW_PROTOCOL_UNSUPPORTED",
-      `these peers run a release that does not support membership: ${names}`,
+      "YARROW_CREDENTIAL_REFUSED",
+      `these peers have proved no key, so they cannot be members: ${names}`,
       {
-        hint: "Upgrade them first, or pause their links: `yarrow link pause PEER`.",
+        hint: "Pause their links with `yarrow link pause PEER`, and invite them afterwards.",
       },
     );
   }

@@ -85,9 +85,6 @@ async function listLinks(options: ControlOptions): Promise<ExitCode> {
 async function listProblems(options: ControlOptions): Promise<ExitCode> {
   return reportOnPeer(options, async (peer, space) => {
     const status = await replicaStatus(peer, space);
-    // The answer would be "no problems" for any sites that such a peer does not track.
-    if (status.links.some(({ health }) => health === undefined))
-      throw usageError("--problems needs a peer of release 0.6.0 or later; restart the peer with this release");
     const sites = listSites(status);
     const troubled = new Set(sites.filter(needsAttention).map(({ entry }) => entry));
     const links = status.links.filter((link) => troubled.has(link));

@@ -49,7 +49,7 @@ function formatProcess(status: StatusReport): string {
   const { name, state, url, documents, sessions, store, problems } = status;
   const facts = formatFacts([
     ["peer", stateInColour(state)],
-    ...formatName(name),
+    ["name", printable(name)],
     ["address", url ?? "not listening"],
     ...formatDemotion(status),
     ...formatSearchMark(status),
@@ -65,7 +65,7 @@ function formatReplica(status: StatusReport): string {
   const { documents, store } = status;
   const facts = formatFacts([
     ["peer", `${ink(status.peerId, "bold")}  ${stateInColour(status.state)}  ${roleOf(status)}`],
-    ...formatName(status.name),
+    ["name", printable(status.name)],
     ["address", status.url ?? "not listening"],
     ...(status.role === "follower" ? ([["writers", formatWriters(status)]] as const) : []),
     ...formatDemotion(status),
@@ -84,8 +84,7 @@ function formatReplica(status: StatusReport): string {
     ...(status.copies.state === "off" ? [] : [["copies", formatCopies(status.copies, status.links)] as const]),
     ...formatBackup(status.backup),
     ...formatArchive(status.archive),
-    // Earlier releases do not report consumers.
-    ...(status.consumers ?? []).map(formatConsumer),
+    ...status.consumers.map(formatConsumer),
     ...formatQuery(status.query),
     ...(status.background ?? []).map((line) => ["background", printable(line)] as const),
   ]);
@@ -97,14 +96,13 @@ function formatReplica(status: StatusReport): string {
   return `${facts}${alarms.join("")}${missing.join("")}${ahead.join("")}\n\n${formatLinks(status)}${formatMerged(status)}`;
 }
 
-/** Earlier releases report no demotion. */
 function formatDemotion({ demotion }: StatusReport): (readonly [string, string])[] {
   if (!demotion) return [];
   const peers = demotion.peers.map((peer) => `${formatPeer(peer)} ${printable(peer.detail ?? "has confirmed")}`);
   return [["demotion", `${demotion.state}: ${peers.join("; ") || "no peer was linked"}`]];
 }
 
-/** Only a follower has a mark, and earlier releases report none. */
+/** Only a follower has a mark. */
 export function formatSearchMark({ searchMark }: StatusReport): (readonly [string, string])[] {
   if (typeof searchMark?.ageMs !== "number") return [];
   const { ageMs, awaitedWriters } = searchMark;
@@ -113,11 +111,6 @@ export function formatSearchMark({ searchMark }: StatusReport): (readonly [strin
     /^0+$/.test(one.peerId) ? "a rolled-back or unnamed writer" : formatPeer(one),
   );
   return [["mark", writers.length === 0 ? age : `${age}; awaits ${[...new Set(writers)].join(", ")}`]];
-}
-
-/** Earlier releases report no name. */
-function formatName(name: string | undefined): (readonly [string, string])[] {
-  return name === undefined ? [] : [["name", printable(name)]];
 }
 
 function formatPeer({ peerId, name }: Pick<StatusReport["links"][number], "peerId" | "name">): string {
@@ -143,7 +136,7 @@ function formatPhase({ apart, filling }: StatusReport): (readonly [string, strin
 
 const AWAITED = { unresolved: "has no DNS record", unlinked: "is not linked", syncing: "is syncing" } as const;
 
-/** One row for each peer that `--catch-up` is waiting for. Earlier releases do not report the key. */
+/** One row for each peer that `--catch-up` is waiting for. */
 function formatCatchUp({ catchingUp }: StatusReport): (readonly [string, string])[] {
   return (catchingUp?.waitingFor ?? []).map(({ url, address, state }) => [
     "waiting for",
@@ -249,17 +242,12 @@ export function formatLinks({
   return notice + table + formatIndirect(links, indirect) + formatTroubles(links) + formatCatchUps(links) + sites;
 }
 
-/** Earlier releases report none of these. */
-function formatHistory({
-  sentBytes,
-  receivedBytes,
-  lastEqualMs = null,
-}: Partial<StatusReport["links"][number]>): string[] {
+function formatHistory({ sentBytes, receivedBytes, lastEqualMs }: StatusReport["links"][number]): string[] {
   const bytes = [sentBytes, receivedBytes].map((amount) => (amount ? formatBytes(amount) : ""));
   return [...bytes, lastEqualMs === null ? "" : `${formatDuration(lastEqualMs)} ago`];
 }
 
-function formatIndirect(links: StatusReport["links"], indirect: StatusReport["indirect"] = []): string {
+function formatIndirect(links: StatusReport["links"], indirect: StatusReport["indirect"]): string {
   const lines = indirect
     .filter(({ lastSeenMs }) => !lastSeenMs)
     .map(({ peerId, name, via }) => {
@@ -300,7 +288,6 @@ function formatMembership({ mode, peers, active, passive }: StatusReport["member
   return [["view", `${count(active, "link")} in a cluster too large for a full mesh; ${known}, ${peers} known`]];
 }
 
-/** Earlier releases report none of these figures. */
 function formatDisk({ freeBytes, totalBytes, uploadBytes }: StatusReport["store"]): [string, string][] {
   const parts = totalBytes ? [`${formatBytes(freeBytes ?? 0)} of ${formatBytes(totalBytes)} free`] : [];
   if (uploadBytes > 0) parts.push(`${formatBytes(uploadBytes)} in unfinished uploads`);

@@ -6,7 +6,6 @@ import type { Part } from "@yarrow/core/command";
 import type { ControlClient, VerifyReport } from "../control.ts";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
-import { usageError } from "../failure.ts";
 import { ink, printable } from "../terminal/paint.ts";
 import { count } from "../terminal/quantity.ts";
 import { withSpinner } from "../terminal/spinner.ts";
@@ -65,11 +64,7 @@ async function verify(peer: ControlClient, options: VerifyOptions): Promise<Repo
     deep ? "comparing content" : "comparing",
     peer.ask("POST /verify", { query: { deep, timeoutMs: options.timeout } }),
   );
-  // Peers of release 0.1.0 do not report missing peers.
-  const { missing } = report as Partial<VerifyReport>;
-  if (options.requireAll && missing === undefined)
-    throw usageError("--require-all needs a peer of release 0.2.0 or later; restart the peer with this release");
-  const text = [formatReport(report, options.timeout), ...(missing ?? []).map(formatMissing)].join("\n");
+  const text = [formatReport(report, options.timeout), ...report.missing.map(formatMissing)].join("\n");
   return { json: report, text, code: exitCodeFor(report, options.requireAll) };
 }
 

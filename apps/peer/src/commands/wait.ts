@@ -6,7 +6,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { shellQuote, UNLISTED, YarrowError } from "@yarrow/core/command";
 import { Option } from "commander";
 import type { Command } from "commander";
-import { hasOnlySpaces, hostedSpaces, knowsUnlisted, withPeer } from "../control.ts";
+import { hasOnlySpaces, hostedSpaces, withPeer } from "../control.ts";
 import type { ControlClient, StatusReport } from "../control.ts";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
@@ -136,9 +136,7 @@ function replicasOf(status: StatusReport, { space, links, equal }: WaitOptions):
   // Health checks use a plain `wait`, and one failed space must not get the whole process restarted.
   if (space !== undefined || (links === undefined && equal === undefined)) return [space];
   const spaces = hostedSpaces(status);
-  return hasOnlySpaces(status) && spaces.length > 0
-    ? spaces
-    : [spaces.length > 0 && knowsUnlisted(status) ? UNLISTED : undefined, ...spaces];
+  return hasOnlySpaces(status) && spaces.length > 0 ? spaces : [spaces.length > 0 ? UNLISTED : undefined, ...spaces];
 }
 
 async function pollReplica(replica: Replica, { links, equal }: WaitOptions): Promise<Poll> {
@@ -159,12 +157,10 @@ async function compare({ peer, space, status, deadline }: Replica): Promise<Poll
   const exchanging = status.links.filter(({ state, feedsUs, takesOurs }) => state === "open" && (feedsUs || takesOurs));
   if (exchanging.length === 0) return missing(EXIT_CODES.failed, "no linked peer replicates with it");
   const timeoutMs = Math.max(COMPARE_MS_MIN, Math.ceil(deadline - performance.now()));
-  // A peer rejects parameters that it does not know: `acceptMoving` before 0.6.0, and `perDocument` before 0.2.0.
-  const acceptMoving = exchanging[0]!.health !== undefined || undefined;
   // Spaces are compared one after another, so none waits for all of its documents to be equal at once.
-  const isSpace = space !== undefined || Array.isArray(status.spaces);
-  const perDocument = isSpace || (!acceptMoving && status.spaces !== undefined) || undefined;
-  const { peers, local } = await peer.ask("POST /verify", { space, query: { timeoutMs, perDocument, acceptMoving } });
+  const perDocument = space !== undefined || Array.isArray(status.spaces);
+  const query = { timeoutMs, perDocument, acceptMoving: true };
+  const { peers, local } = await peer.ask("POST /verify", { space, query });
   if (local.bad.length > 0) return missing(EXIT_CODES.different, `${count(local.bad.length, "document")} damaged here`);
   const equal = new Set(peers.filter(({ result }) => result === "equal").map(({ peerId }): string => peerId));
   const others = exchanging.filter(({ peerId }) => peerId === null || !equal.has(peerId));

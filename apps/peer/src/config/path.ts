@@ -17,8 +17,8 @@ const HAS_SCHEME = /^[a-z][a-z\d]+:/i;
 const PATH_WORDS_MAX = 32;
 
 /**
- * Resolves the path that the user meant. A path that exists exactly as written is used unchanged, so that data which an
- * earlier release wrote to a folder named `~` is still found.
+ * Resolves the path that the user meant. A path that exists exactly as written is used unchanged, so that data in a
+ * folder named `~` is found.
  */
 export function parsePath(text: string): Parsed<string> {
   if (text !== "" && existsSync(text)) return { value: text };

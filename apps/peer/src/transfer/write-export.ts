@@ -32,7 +32,7 @@ type ExportLine =
   | ({ readonly name: string } & StateFields);
 
 /**
- * The fields of a line of a full export. It has no `update`, so that an older release or a script that knows nothing
+ * The fields of a line of a full export. It has no `update`, so that a script that knows nothing
  * about deletions rejects the first line instead of ignoring them.
  */
 interface StateFields {

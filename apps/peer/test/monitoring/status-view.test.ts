@@ -25,14 +25,15 @@ const LINK: StatusReport["links"][number] = {
   trouble: null,
   publicKey: null,
   protection: "none",
-  protocol: 4,
-  version: "0.2.0",
+  protocol: 10,
+  version: "0.15.0",
   unansweredMs: 0,
+  lastEqualMs: null,
 };
 
 it("[AE20] a progress bar shows a peer's initial sync", () => {
   const show = (catchUp: StatusReport["links"][number]["catchUp"]) =>
-    stripVTControlCharacters(formatLinks({ links: [{ ...LINK, catchUp }], paused: false, apart: false }));
+    stripVTControlCharacters(formatLinks({ links: [{ ...LINK, catchUp }], paused: false, apart: false, indirect: [] }));
   expect(show(null)).not.toContain("catching up");
   expect(show({ documents: 750_000, total: 1_000_000, perSecond: 10_000 })).toContain(
     `catching up  ${"█".repeat(18)}${"░".repeat(6)}  75 %  750,000 of 1,000,000 documents, 10,000 a second, 25 s left, from abababababab`,

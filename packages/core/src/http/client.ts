@@ -3,7 +3,7 @@
  * routes, so that commands start without loading the schemas.
  */
 import { request as requestPlain } from "node:http";
-import type { Agent, IncomingMessage } from "node:http";
+import type { Agent, IncomingHttpHeaders, IncomingMessage } from "node:http";
 import { request as requestSecure } from "node:https";
 import { YarrowError } from "@yarrow/protocol";
 import type { YarrowErrorCode } from "@yarrow/protocol";
@@ -98,10 +98,14 @@ export class HttpClient {
     }
   }
 
-  /** Resolves on any response. OPTIONS needs no rights, so a limited token does not count as a failed authentication. */
-  async probe(signal: AbortSignal): Promise<void> {
+  /**
+   * Resolves to the headers of any response. OPTIONS needs no rights, so a limited token does not count as a failed
+   * authentication.
+   */
+  async probe(signal: AbortSignal): Promise<IncomingHttpHeaders> {
     const response = await this.#send("OPTIONS /alive", { signal });
     await readText(response).catch((error: Error) => Promise.reject(this.#parts.lost(error)));
+    return response.headers;
   }
 
   /** Returns the response stream if the status is 2xx, and throws otherwise. */

@@ -9,7 +9,7 @@ import path from "node:path";
 import type { Duplex } from "node:stream";
 import { YarrowError } from "@yarrow/protocol";
 import type { Role } from "@yarrow/protocol";
-import type { QuarantinedDocument, VerifyReport } from "@yarrow/replica";
+import type { QuarantinedDocument } from "@yarrow/replica";
 import { assertNew } from "../backup/assert-new.ts";
 import type { BackupOptions, BackupManifest } from "../api/backup.ts";
 import { fetchBackup, lookAtFolder } from "../backup/hand-over.ts";
@@ -17,15 +17,17 @@ import type { DocumentHistory, HistoryOptions, PastDetail, RevertOptions, Revert
 import type { CompactReport, ReleaseReport } from "../api/peer.ts";
 import type { QueryOptions, QueryParams, QueryResult } from "../api/query.ts";
 import type { DocumentDetail, DocumentInfo, ListOptions, ShowOptions } from "../api/documents.ts";
-import type { LinkStatus, PeerStatus } from "../api/status.ts";
+import type { PeerStatus } from "../api/status.ts";
 import { createAgent } from "../base/network/racing-agent.ts";
 import { defaultAuthorities } from "../base/network/trusted-authorities.ts";
 import { shellQuote } from "../base/errors/shell-quote.ts";
 import { HttpClient } from "./client.ts";
 import { busy, connectToPeer, CONTROL_ANSWER_MS } from "./control-connect.ts";
+import { API_MARK, assertSupportedRelease } from "./peer-release.ts";
 
 /**
- * A connection to a running peer. Each method throws the peer's error, or YARROW_PEER_NOT_RUNNING if the peer stops.
+ * A connection to a running peer. Each method throws the peer's error, YARROW_PEER_NOT_RUNNING if the peer stops, or
+ * YARROW_PROTOCOL_UNSUPPORTED if its release is too old.
  */
 export type ControlClient = Omit<PeerClient, never>;
 
@@ -64,12 +66,6 @@ export function connectUrl(url: string, token?: string, space?: string): Control
 }
 
 const SILENT = `it has been silent for ${CONTROL_ANSWER_MS / 1_000} s`;
-
-interface AppendOptions {
-  readonly root: string;
-  readonly copies?: number;
-  readonly timeoutMs?: number;
-}
 
 type Timeout = { readonly timeoutMs?: number };
 
@@ -123,11 +119,6 @@ class PeerClient implements AsyncDisposable {
     await this.ask("POST /query/rebuild");
   }
 
-  /** Appends a line to a text root. Resolves to a consistency token, like a handle's `saved()`. */
-  async append(name: string, line: string, options: AppendOptions): Promise<string> {
-    return (await this.ask("POST /documents/{name}", { name, query: options, body: line })).token;
-  }
-
   /** See `Peer.waitFor`. */
   async waitFor(token: string, options: Timeout = {}): Promise<void> {
     await this.ask("POST /wait", { query: { token, ...options } });
@@ -164,17 +155,8 @@ class PeerClient implements AsyncDisposable {
     return (await this.ask("DELETE /documents/{name}", { name })).deleted;
   }
 
-  verify(options: { readonly deep?: boolean; readonly timeoutMs?: number } = {}): Promise<VerifyReport> {
-    return this.ask("POST /verify", { query: options });
-  }
-
   compact(): Promise<CompactReport> {
     return this.ask("POST /compact");
-  }
-
-  /** Closing the client stops the wait. */
-  async importUpdate(name: string, update: Uint8Array, options: Timeout = {}): Promise<void> {
-    await this.ask("POST /documents/{name}", { name, query: options, body: update });
   }
 
   /** `file` must be an absolute path. Closing the client cancels the backup. */
@@ -192,10 +174,6 @@ class PeerClient implements AsyncDisposable {
     const bytes = await this.#http.open("GET /backup/{name}", { name: offered });
     await fetchBackup({ bytes, size: Number(bytes.headers["content-length"]), file, force, onProgress });
     return manifest;
-  }
-
-  async links(): Promise<readonly LinkStatus[]> {
-    return withoutNulls(await this.ask("GET /links")) as readonly LinkStatus[];
   }
 
   async setRole(role: Role): Promise<void> {
@@ -238,15 +216,23 @@ class PeerClient implements AsyncDisposable {
     await this.close();
   }
 
-  /** Checks that the peer responds at all. Only this check has a timeout, because real requests may take long. */
+  /** Checks that the peer responds, and its release. Only this has a timeout, because real requests may take long. */
   async #probe(): Promise<void> {
     const silent = new AbortController();
     const timer = setTimeout(() => silent.abort(this.#silent()), CONTROL_ANSWER_MS);
     try {
-      await this.#http.probe(silent.signal);
+      const headers = await this.#http.probe(silent.signal);
+      if (headers[API_MARK.header] !== API_MARK.value) await this.#checkRelease(silent.signal);
     } finally {
       clearTimeout(timer);
     }
+  }
+
+  async #checkRelease(signal: AbortSignal): Promise<void> {
+    // A token or a proxy may allow the command's own request and not this one. That request reports any other failure.
+    const status = await this.#http.ask("GET /status", { signal }).catch(() => undefined);
+    signal.throwIfAborted();
+    if (typeof status?.version === "string") assertSupportedRelease(status.version);
   }
 }
 
@@ -290,24 +276,13 @@ class ControlAgent extends Agent {
   }
 
   /** Records the failure, which this and all later requests report. */
-  lost(cause: Error & { readonly rawPacket?: Buffer }): Error {
+  lost(cause: Error): Error {
     this.#failure ??= cause instanceof YarrowError ? cause : wentAway(this.folder, cause);
     return this.#failure;
   }
 }
 
-function wentAway(folder: string, cause: Error & { readonly rawPacket?: Buffer }): YarrowError {
-  // The earliest release did not use HTTP here and responds with a line of JSON.
-  if (cause.rawPacket?.toString("latin1").startsWith('{"ok":') === true) {
-    return new YarrowError(
-      "YARROW_PEER_UNREACHABLE",
-      `the peer on ${folder} runs an earlier release than this command`,
-      {
-        cause,
-        hint: "Restart the peer with this release, or use the `yarrow` command of the peer's release.",
-      },
-    );
-  }
+function wentAway(folder: string, cause: Error): YarrowError {
   return new YarrowError("YARROW_PEER_NOT_RUNNING", `the peer on ${folder} stopped before it responded`, {
     cause,
     hint: `\`yarrow status --data ${shellQuote(folder)}\` shows whether it is running again.`,

@@ -66,7 +66,7 @@ async function startControlServer(folder: string, { api, bridge }: ControlParts)
     open.delete(socket);
     bridge(request, socket, head, answer);
   });
-  http.on("clientError", refuse);
+  http.on("clientError", refuseUnreadable);
   const accept = (socket: Socket): void => {
     if (open.size >= CONTROL_CONNECTIONS_MAX) return rejectBusy(socket);
     open.add(socket);
@@ -127,12 +127,4 @@ function rejectBusy(socket: Socket): void {
     .on("error", () => undefined)
     .resume()
     .end(`${head.join("\r\n")}\r\nContent-Length: ${Buffer.byteLength(body)}\r\n\r\n${body}`);
-}
-
-/** Commands of the earliest release send a line of JSON instead of HTTP, so they get the error in that format. */
-function refuse(error: Error & { readonly rawPacket?: Buffer }, socket: Socket): void {
-  if (error.rawPacket?.[0] !== "{".charCodeAt(0)) return refuseUnreadable(error, socket);
-  const message = "this peer runs a later release than the command and uses a different control protocol";
-  const hint = "Use the `yarrow` command of the peer's release.";
-  socket.end(`${JSON.stringify({ ok: false, code: "YARROW_PROTOCOL_UNSUPPORTED", message, hint })}\n`);
 }

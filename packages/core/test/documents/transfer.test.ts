@@ -171,9 +171,9 @@ describe("[API34] an import is refused", () => {
     const data = temporaryFolder();
     await startPeer({ data });
     await using control = await connectControl(data);
-    const tooLarge = control.importUpdate("a", new Uint8Array(DOCUMENT_BYTES_MAX + 1));
+    const tooLarge = control.ask("POST /documents/{name}", { name: "a", body: new Uint8Array(DOCUMENT_BYTES_MAX + 1) });
     await expect(tooLarge).rejects.toMatchObject({ code: "YARROW_UPDATE_TOO_LARGE" });
-    await control.importUpdate("a", Y.encodeStateAsUpdate(new Y.Doc()));
+    await control.ask("POST /documents/{name}", { name: "a", body: Y.encodeStateAsUpdate(new Y.Doc()) });
   });
 });
 

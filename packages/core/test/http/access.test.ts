@@ -321,6 +321,6 @@ it("commands reach the right document through a proxy that strips a prefix and n
   await once(proxy, "listening");
   await using client = connectUrl(`http://127.0.0.1:${proxy.address().port}/sync/`, "root");
   const names = ["..", "/a", "a%2Fb", "a/../b", "a//b", "a/b", "é + 50%"];
-  for (const name of names) await client.append(name, "x", { root: "text" });
+  for (const name of names) await client.ask("POST /documents/{name}", { name, query: { root: "text" }, body: "x" });
   expect(peer.documents().map(({ name }) => name)).toEqual(names);
 });

@@ -1,9 +1,8 @@
 import { existsSync, mkdirSync, readFileSync, statSync, symlinkSync } from "node:fs";
-import { createConnection, createServer } from "node:net";
+import { createServer } from "node:net";
 import type { Socket } from "node:net";
 import { dirname, join } from "node:path";
 import { once } from "node:events";
-import { text } from "node:stream/consumers";
 import { request } from "node:http";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { connectControl } from "../../src/http/control-client.ts";
@@ -36,7 +35,10 @@ describe("control socket", () => {
     expect(await control.show("never")).toBeUndefined();
     expect(await control.delete("a")).toBe(true);
     expect(await control.delete("a")).toBe(false);
-    expect(await control.verify({ deep: true })).toMatchObject({ equal: true, local: { checked: 2 } });
+    expect(await control.ask("POST /verify", { query: { deep: true } })).toMatchObject({
+      equal: true,
+      local: { checked: 2 },
+    });
     expect(await control.compact()).toMatchObject({ documents: expect.any(Number) });
     await control.pauseLinks(true);
     expect(peer.status().paused).toBe(true);
@@ -51,8 +53,8 @@ describe("control socket", () => {
     const first = await startPeer({ data: folders[0] ?? "", cluster: "c" });
     await startPeer({ data: folders[1] ?? "", cluster: "c", peers: [first.url ?? ""] });
     await using control = await connectControl(folders[1] ?? "");
-    await until(async () => (await control.links())[0]?.state === "open");
-    expect((await control.links())[0]).toMatchObject({ peerId: first.peerId, url: first.url });
+    await until(async () => (await control.ask("GET /links"))[0]?.state === "open");
+    expect((await control.ask("GET /links"))[0]).toMatchObject({ peerId: first.peerId, url: first.url });
   });
 
   it("[API29] is created in the data folder however long its path is, and is found through any other path", async () => {
@@ -138,7 +140,7 @@ describe("control socket", () => {
     await once(server, "listening");
     await using control = await connectControl(data);
     const gone = { code: "YARROW_PEER_NOT_RUNNING", message: expect.stringContaining("before it responded") };
-    const asked = Promise.allSettled([control.status(), control.links()]);
+    const asked = Promise.allSettled([control.status(), control.ask("GET /links")]);
     answer((await accepted)[0]);
     await expect(asked).resolves.toMatchObject([
       { status: "rejected", reason: gone },
@@ -193,32 +195,6 @@ describe("control socket", () => {
     const answer = await askPeer(data, method, path, body, { "content-type": "application/json" });
     expect(answer.status).toBe(status);
     expect((answer.json() as { error: string }).error).toContain(reason);
-  });
-
-  it("[API29] tells a 0.1.0 command, in its own protocol, that it is too old", async () => {
-    const data = temporaryFolder();
-    await startPeer({ data });
-    const socket = createConnection(join(data, "control.sock"));
-    socket.end('{"method":"status","params":{}}\n');
-    const said = JSON.parse(await text(socket)) as object;
-    expect(said).toMatchObject({
-      ok: false,
-      message: expect.stringContaining("later release"),
-      hint: expect.any(String),
-    });
-  });
-
-  it("[API29] reports that a 0.1.0 peer is too old", async () => {
-    const data = temporaryFolder();
-    const server = createServer((socket) => socket.once("data", () => socket.write('{"ok":false,"message":"?"}\n')));
-    onTestFinished(() => void server.close());
-    server.listen(join(data, "control.sock"));
-    await once(server, "listening");
-    await using control = await connectControl(data);
-    await expect(control.status()).rejects.toMatchObject({
-      code: "YARROW_PEER_UNREACHABLE",
-      message: expect.stringContaining("earlier release"),
-    });
   });
 });
 

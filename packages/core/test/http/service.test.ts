@@ -112,7 +112,7 @@ it("[API28] with authentication, the admin address serves the status, and docume
 it("a command may do there what its token says, of one document too", async () => {
   const peer = await startPeer({ authorize });
   await using client = connectUrl(String(peer.url).replace("ws:", "http:"), "bob");
-  await client.append("team/a", "x", { root: "text" });
+  await client.ask("POST /documents/{name}", { name: "team/a", query: { root: "text" }, body: "x" });
   expect((await client.show("team/a"))?.roots["text"]?.value).toBe("x\n");
   await expect(client.delete("team/a")).rejects.toThrow("the right to manage");
 });

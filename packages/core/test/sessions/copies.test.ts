@@ -160,7 +160,7 @@ it("[COP12, HIS14] a revert and an import that wait for copies end on timeout or
   const client = await connectControl(data);
   const doc = new Y.Doc();
   doc.getText("body").insert(0, "other");
-  const hung = client.importUpdate("hung", Y.encodeStateAsUpdate(doc));
+  const hung = client.ask("POST /documents/{name}", { name: "hung", body: Y.encodeStateAsUpdate(doc) });
   await until(() => waiting() === 1);
   await client.close();
   await expect(hung).rejects.toMatchObject({ code: "YARROW_PEER_NOT_RUNNING" });
