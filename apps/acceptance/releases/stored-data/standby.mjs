@@ -3,7 +3,8 @@
  * `apps/acceptance/releases/stored-data/peers.test.ts` says what must become of it.
  */
 import { copyFileSync } from "node:fs";
-import { connect } from "@yarrow/core/client";
+import { WebsocketProvider } from "y-websocket";
+import * as Y from "yjs";
 import { until } from "../compare/corpus/observe.mjs";
 import { settle, site } from "../compare/corpus/sites.mjs";
 
@@ -11,12 +12,14 @@ export async function writeStandby() {
   const primary = await site("primary");
   const standby = await site("standby", { role: "follower", peers: [primary.url] });
   await primary.writeRecords([{ name: "board", value: { owner: "nobody" } }]);
-  const clients = ["ann", "bob"].map((token) => connect({ peers: [primary.url], token }));
-  const boards = clients.map((client) => client.open("board"));
-  await until(() => boards.every(({ state }) => state.loaded && state.connection === "connected"));
-  for (const [at, { doc }] of boards.entries()) doc.getMap("data").set("owner", `editor ${at}`);
-  await Promise.all(boards.map((board) => board.saved()));
-  for (const client of clients) client.close();
+  // Stock providers, because Yarrow's client reports a value that loses while it is unsaved.
+  const editors = ["ann", "bob"].map(
+    (token) => new WebsocketProvider(primary.url, "board", new Y.Doc(), { disableBc: true, params: { token } }),
+  );
+  await until(() => editors.every(({ synced }) => synced));
+  for (const [at, { doc }] of editors.entries()) doc.getMap("data").set("owner", `editor ${at}`);
+  await until(() => editors.every(({ doc }) => editors.every((other) => doc.store.clients.has(other.doc.clientID))));
+  for (const editor of editors) editor.destroy();
   await settle(primary, standby);
   if ((await primary.conflicts()).length > 0) throw new Error("the writer has listed the race");
 
