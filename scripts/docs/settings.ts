@@ -33,7 +33,7 @@ const VALUE_FORMATS = [
   "`m` always means minutes, and `mo` means months. A month counts as 31 days and a year as 366, so data is never " +
     "removed earlier than the calendar allows. The longest retention period is 100 years.",
   "Surrounding spaces and quotes are ignored, and so is the case of keywords and units, except in the cluster name. " +
-    "An empty variable counts as not set. The configuration file may be UTF-8 or UTF-16.",
+    "An empty variable counts as not set. The configuration file may be UTF-8, or UTF-16 with a byte order mark.",
 ];
 
 export async function settingsPage(): Promise<string> {

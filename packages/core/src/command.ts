@@ -76,7 +76,7 @@ export { loadByUrl } from "./features/loading/load-by-url.ts";
 export { storeByUrl } from "./features/storing/store-by-url.ts";
 export { normalOrigin } from "./auth/origins.ts";
 export { checkImport, checkImportState, joinUpdates } from "./documents/prepare-import.ts";
-export { decodeSavedText, SavedTextDecoder } from "./base/text/text-decoding.ts";
+export { decodeChunks, decodeCommentedText, decodeLeniently, decodeSavedText } from "./base/text/text-decoding.ts";
 export { defaultRootCandidates } from "@yarrow/content/default-root";
 export { COPIES_MAX, isProblemPart, lastErasure, readPeerAddress, YarrowError } from "@yarrow/protocol";
 

@@ -5,6 +5,7 @@ import {
   publicKeyOf,
   shellQuote,
   YarrowError,
+  decodeLeniently,
   messageOf,
   writeSecretFile,
 } from "@yarrow/core/command";
@@ -84,7 +85,7 @@ async function showKey(file: string, { json }: Pick<AuthOptions, "json">): Promi
 
 export function readKeyFile(file: string): string {
   try {
-    return readFileSync(file, "utf8");
+    return decodeLeniently(readFileSync(file));
   } catch (error) {
     throw usageError(`cannot read ${file}: ${messageOf(error)}`);
   }

@@ -125,8 +125,7 @@ async function readNames(file: string): Promise<string[]> {
   const bytes = await readFile(file).catch((error: Error) => {
     throw usageError(`cannot read ${file}: ${error.message}`);
   });
-  const { text, isGarbled } = decodeSavedText(bytes);
-  if (isGarbled) throw usageError(`${file} is not valid UTF-8; save it as UTF-8`);
+  const text = decodeSavedText(bytes, { name: file, toError: usageError });
   return text.split("\n").filter((line) => line !== "");
 }
 

@@ -56,7 +56,10 @@ export function defineRecords(command: Command, end: (code: ExitCode) => void): 
     )
     .option("--text <column>", "keep the cells of this CSV column as text; may be repeated", collect)
     .option("--skip <column>", "leave out this CSV column, by header or number; may be repeated", collect)
-    .option("--encoding <name>", "read the file in this encoding (default: UTF-8, UTF-16 or Windows-1252)")
+    .option(
+      "--encoding <name>",
+      "read a file without a byte order mark in this encoding, such as windows-1252 (default: UTF-8)",
+    )
     .option("--dry-run", "check the file and count the changes without writing them")
     .action(async (file: string, flags: ImportFlags) => end(await importFile(file, flags)));
   const exporting = command

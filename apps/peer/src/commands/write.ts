@@ -77,7 +77,7 @@ export function defineWrite(command: Command, end: (code: ExitCode) => void): vo
 }
 
 const helpText: readonly Block[] = [
-  "Without --base, the content replaces the current state, including anything typed since you read it. Files may be UTF-8 or UTF-16, and line endings are converted to line feeds.",
+  "Without --base, the content replaces the current state, including anything typed since you read it. Files may be UTF-8, or UTF-16 with a byte order mark, and line endings are converted to line feeds.",
   "With --json: {name, root, changed, token, baseBefore, baseAfter}, warnings[{line, message}] if Markdown was stored differently, and content with --dry-run.",
   examples(
     "yarrow write handbook/rules rules.md --data ./a",
@@ -129,12 +129,7 @@ async function readContent(file: string): Promise<string> {
   const bytes = await (file === "-" ? buffer(process.stdin) : readFile(file)).catch((cause: Error) => {
     throw new YarrowError("YARROW_CONTENT_INVALID", `cannot read ${describeFile(file)}: ${cause.message}`, { cause });
   });
-  const { text, isGarbled } = decodeSavedText(bytes);
-  if (!isGarbled) return text;
-  const line = text.slice(0, text.indexOf("\uFFFD")).split("\n").length;
-  throw new YarrowError("YARROW_CONTENT_INVALID", `line ${line} of ${describeFile(file)} is not valid UTF-8`, {
-    hint: "Save the file as UTF-8.",
-  });
+  return decodeSavedText(bytes, { name: describeFile(file) });
 }
 
 function describeFile(file: string): string {

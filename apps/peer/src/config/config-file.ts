@@ -6,7 +6,7 @@
  */
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { decodeSavedText, YarrowError } from "@yarrow/core/command";
+import { decodeCommentedText, YarrowError } from "@yarrow/core/command";
 import type * as Yaml from "yaml";
 import type { Document, Node } from "yaml";
 import type { Parsed } from "./parsed.ts";
@@ -35,7 +35,10 @@ const loadYaml = (): typeof Yaml => createRequire(import.meta.url)("yaml") as ty
 export function readConfigFile(typed: string, advise = adviceFor): ConfigFile {
   const { isMap, isScalar, LineCounter } = loadYaml();
   const path = pathOf(typed);
-  const { text, isGarbled } = decodeSavedText(readBytes(path));
+  const text = decodeCommentedText(readBytes(path), {
+    name: `configuration file ${path}`,
+    toError: (message) => new YarrowError("YARROW_CONFIG_INVALID", message),
+  });
   const lines = new LineCounter();
   // Text copied from a web page can have a non-breaking space after the colon, which YAML does not accept as the end of
   // a key.
@@ -52,7 +55,8 @@ export function readConfigFile(typed: string, advise = adviceFor): ConfigFile {
       const place = isScalar(key) && key.range ? placeOf(key.range[0]) : path;
       const written = asWritten(value, document, isSameKey(name, "spaces") ? SPACES_LEVELS : 0);
       places.set(name, place);
-      if (isGarbled && JSON.stringify([name, written]).includes("\uFFFD"))
+      // An invalid byte was decoded as U+FFFD. It is harmless only in a comment.
+      if (JSON.stringify([name, written]).includes("\uFFFD"))
         problems.push(`${place}: ${name} contains characters that are not UTF-8; save the file as UTF-8`);
       else values.set(name, written);
     }

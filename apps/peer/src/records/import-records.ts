@@ -72,17 +72,10 @@ async function compare(source: Source, rows: Spool, patches: Spool, { peer, opti
 
 async function write(patches: Spool, result: Imported, { peer, options, bar }: Job): Promise<void> {
   let done = 0;
-  let asImport: { import?: true } = { import: true };
   for (const batch of batchesOf(patches)) {
     const records = batch.map(({ text }) => JSON.parse(text) as { name: string; value: Fields });
-    const query = { prefix: prefixOf(batch, options) };
-    const send = () => peer.ask("POST /records", { query: { ...query, ...asImport }, body: { records } });
-    const { results } = await send().catch((error: unknown) => {
-      // Peers up to 0.6.0 do not tell imports from other writes.
-      if (!(error instanceof YarrowError && error.message.startsWith("unknown parameter import"))) throw error;
-      asImport = {};
-      return send();
-    });
+    const query = { prefix: prefixOf(batch, options), import: true };
+    const { results } = await peer.ask("POST /records", { query, body: { records } });
     const failures = results.flatMap((each, at) =>
       "error" in each ? [{ code: each.code, text: `line ${batch[at]!.line} of ${options.place}: ${each.error}` }] : [],
     );

@@ -5,9 +5,7 @@ import { YarrowError, decodeSavedText } from "@yarrow/core/command";
 /** `createPeer` checks that the JSON is a schema. Errors: YARROW_CONFIG_INVALID. */
 export function readEditorSchema(file: string): object {
   try {
-    const { text, isGarbled } = decodeSavedText(readFileSync(file));
-    if (isGarbled) throw new Error("it is not valid UTF-8");
-    return JSON.parse(text) as object;
+    return JSON.parse(decodeSavedText(readFileSync(file), { name: "it" })) as object;
   } catch (cause) {
     const message = `cannot read the editor schema ${file}: ${(cause as Error).message}`;
     throw new YarrowError("YARROW_CONFIG_INVALID", message, {

@@ -1,5 +1,5 @@
 /** Formats tables with aligned columns. They have no borders, which would get in the way of copying and `grep`. */
-import { stripVTControlCharacters } from "node:util";
+import stringWidth from "string-width";
 import { ink } from "./paint.ts";
 
 export interface Column {
@@ -13,7 +13,7 @@ const GAP = "  ";
 /** Returns a dimmed header and one line per row, without a final newline. Cells may contain colour codes. */
 export function formatTable(columns: readonly Column[], rows: readonly (readonly string[])[]): string {
   const widths = columns.map((column, index) =>
-    Math.max(displayWidth(column.title), ...rows.map((row) => displayWidth(row[index] ?? ""))),
+    Math.max(stringWidth(column.title), ...rows.map((row) => stringWidth(row[index] ?? ""))),
   );
   const formatRow = (cells: readonly string[]): string =>
     cells
@@ -26,26 +26,11 @@ export function formatTable(columns: readonly Column[], rows: readonly (readonly
 
 /** Returns `label value` lines with aligned values, without a final newline. */
 export function formatFacts(facts: readonly (readonly [label: string, value: string])[]): string {
-  const width = Math.max(0, ...facts.map(([label]) => displayWidth(label)));
+  const width = Math.max(0, ...facts.map(([label]) => stringWidth(label)));
   return facts.map(([label, value]) => `${ink(pad(label, width, "left"), "dim")}${GAP}${value}`).join("\n");
 }
 
-/** The width of a text in terminal cells. Colour codes take none; East Asian characters and emoji take two. */
-export function displayWidth(text: string): number {
-  let width = 0;
-  for (const character of stripVTControlCharacters(text)) {
-    if (/\p{Mark}|\u200d/u.test(character)) continue;
-    width +=
-      /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\p{Emoji_Presentation}\uff01-\uff60]/u.test(
-        character,
-      )
-        ? 2
-        : 1;
-  }
-  return width;
-}
-
 function pad(cell: string, width: number, align: "left" | "right"): string {
-  const space = " ".repeat(Math.max(0, width - displayWidth(cell)));
+  const space = " ".repeat(Math.max(0, width - stringWidth(cell)));
   return align === "left" ? cell + space : space + cell;
 }

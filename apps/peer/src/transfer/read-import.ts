@@ -160,11 +160,9 @@ async function readUpdate(file: string): Promise<Buffer> {
   }
 }
 
-function nameIn({ value, line, isGarbled }: ReadObject, place: string): string {
+function nameIn({ value, line }: ReadObject, place: string): string {
   const { name } = value;
   if (typeof name !== "string") throw invalid(place, line, "has no name");
-  if (isGarbled && name.includes("\uFFFD"))
-    throw invalid(place, line, "has a name with characters that are not UTF-8; save the file as UTF-8");
   return name;
 }
 

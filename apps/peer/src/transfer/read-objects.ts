@@ -1,7 +1,7 @@
-/** Reads JSON objects from a byte stream, detecting its encoding, layout and compression. */
+/** Reads JSON objects from a byte stream, detecting its layout and compression. */
 import { pipeline, Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
-import { SavedTextDecoder, YarrowError } from "@yarrow/core/command";
+import { decodeChunks, YarrowError } from "@yarrow/core/command";
 import { JsonObjects, JsonTextError } from "./json-objects.ts";
 import type { FoundObject } from "./json-objects.ts";
 
@@ -11,8 +11,6 @@ export interface ReadObject {
   readonly line: number;
   /** The stored (still compressed) bytes read so far. */
   readonly done: number;
-  /** If true, a U+FFFD in the object may stand for an undecodable character; see `SavedTextDecoder`. */
-  readonly isGarbled: boolean;
 }
 
 const RECORDS_COMMAND = "yarrow records import FILE --into PREFIX --id-column NAME";
@@ -46,13 +44,13 @@ const OTHERS: readonly (readonly [head: string, advice: string])[] = [
 export async function* readObjects(source: AsyncIterable<Buffer>, place: string): AsyncGenerator<ReadObject, void> {
   const read = { bytes: 0 };
   const objects = new JsonObjects();
-  let decoder: SavedTextDecoder | undefined;
+  const texts = decodeChunks(unpacked(counted(source, read), place), {
+    name: place,
+    toError: (message) => new YarrowError("YARROW_UPDATE_INVALID", message),
+  });
   try {
-    for await (const chunk of unpacked(counted(source, read), place)) {
-      decoder ??= new SavedTextDecoder(chunk);
-      for (const found of objects.read(decoder.decode(chunk)))
-        yield { ...found, value: parseObject(found), done: read.bytes, isGarbled: decoder.isGarbled };
-    }
+    for await (const text of texts)
+      for (const found of objects.read(text)) yield { ...found, value: parseObject(found), done: read.bytes };
     objects.end();
   } catch (error) {
     if (error instanceof JsonTextError)
@@ -84,7 +82,7 @@ async function* counted(source: AsyncIterable<Buffer>, read: { bytes: number }):
   }
 }
 
-/** Decompresses gzip. The first chunk yielded is long enough to detect the encoding. */
+/** Decompresses gzip. */
 async function* unpacked(source: AsyncIterable<Buffer>, place: string): AsyncGenerator<Buffer, void> {
   const chunks = headFirst(source);
   const first = await chunks.next();
@@ -95,7 +93,7 @@ async function* unpacked(source: AsyncIterable<Buffer>, place: string): AsyncGen
   const all = joined(first.value, chunks);
   if (!head.startsWith("\u001F\u008B")) return yield* all;
   // An error in either stream ends the iteration over the second.
-  yield* headFirst(pipeline(Readable.from(all), createGunzip(), () => {}));
+  yield* pipeline(Readable.from(all), createGunzip(), () => {});
 }
 
 /** Makes the first chunk long enough to identify the file type. */

@@ -5,7 +5,7 @@ import { formatLine } from "../../src/log.ts";
 import { printable } from "../../src/terminal/paint.ts";
 import { count, formatBytes, formatDuration, formatInstant } from "../../src/terminal/quantity.ts";
 import { createScreen } from "../../src/terminal/screen.ts";
-import { displayWidth, formatTable } from "../../src/terminal/table.ts";
+import { formatTable } from "../../src/terminal/table.ts";
 
 describe("text", () => {
   test("control characters, line ends and marks of direction become escapes, all else stays", () => {
@@ -42,7 +42,11 @@ describe("tables", () => {
       ],
     );
     expect(table.split("\n")).toEqual(["NAME     SIZE", "田んぼ      7", "a       1,024"]);
-    expect(["田", "é", "e\u0301", "🌾", "\u001b[31mx\u001b[39m"].map(displayWidth)).toEqual([2, 1, 1, 2, 1]);
+    const widths = { "「メモ」、": 10, "e\u0301": 1, "🇨🇿": 2, "👩‍🌾": 2, "\u001b[31mx\u001b[39m": 1 };
+    for (const [cell, width] of Object.entries(widths))
+      expect(formatTable([{ title: "", align: "right" }], [["-".repeat(10)], [cell]]).split("\n")[2]).toBe(
+        " ".repeat(10 - width) + cell,
+      );
   });
 
   test.each([

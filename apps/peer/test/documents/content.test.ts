@@ -85,7 +85,7 @@ test("write names what it cannot store or read", async () => {
     failure('line 3: the editor schema has no node type "heading"'),
   );
   expect(await yarrow("write", "x", file("old.md", Buffer.from("a\ncafé", "latin1")))).toMatchObject(
-    failure("line 2 of"),
+    failure("old.md is not valid UTF-8; save it as UTF-8"),
   );
   expect(await yarrow("write", "x", join(folder, "missing.md"))).toMatchObject(failure("cannot read"));
   expect(await yarrow("write", "x", file("a.docx", "a"))).toMatchObject({ code: 2 });

@@ -6,7 +6,6 @@ import { parse } from "csv-parse/sync";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import * as Y from "yjs";
 import { LONG } from "@yarrow/testing/rounds";
-import { readText } from "../../src/records/read-text.ts";
 import { run, Workbench } from "../helpers/command.ts";
 import { say } from "../helpers/say.ts";
 import { serve } from "../helpers/spaces-daemon.ts";
@@ -58,8 +57,7 @@ describe("import", () => {
     ["a sep= line", `sep=^\n${CLEAN.replaceAll(",", "^")}`],
     ["a byte order mark", `\uFEFF${CLEAN}`],
     ["UTF-16 with tabs", Buffer.from(`\uFEFF${CLEAN.replaceAll(",", "\t")}`, "utf16le")],
-    ["big-endian UTF-16", Buffer.from(GERMAN, "utf16le").swap16()],
-    ["Windows-1252", latin1(GERMAN.replace("€", "\u0080"))],
+    ["big-endian UTF-16", Buffer.from(`\uFEFF${GERMAN}`, "utf16le").swap16()],
     ["title rows", `Prices, 2026;;\r\nSorted by;sku\r\n\r\n${GERMAN}`],
     ["empty rows and columns", CLEAN.replaceAll(/^.+$/gm, ",$&,\n,,,\n  ")],
     ["capitals and spaces", CLEAN.replace(/.+/, (header) => header.toUpperCase()).replaceAll(",", " , ")],
@@ -72,21 +70,19 @@ describe("import", () => {
     expect(await values()).toEqual(VALUES);
   });
 
-  test.each(["utf8", "latin1", "utf16le"])("[CSV1] %s is detected wherever a chunk ends", async (encoding) => {
-    const text = "a header of some length\nCafé au lait, thé";
-    const bytes = Buffer.from(text, encoding);
-    for (let cut = 1; cut < bytes.length; cut++) {
-      const parts = readText([bytes.subarray(0, cut), bytes.subarray(cut)], { place: "file", note: () => {} });
-      expect((await Array.fromAsync(parts)).join("")).toBe(text);
-    }
-  });
-
-  test("[CSV1] another code page needs --encoding", async () => {
+  test.each([
+    ["windows-1252", "5 \u0080 Caf\u00E9", "5 € Café"],
+    ["windows-1250", "Ku\u00F8e", "Kuře"],
+    ["windows-1251", "\u00CC\u00EE\u00F1\u00EA\u00E2\u00E0", "Москва"],
+    ["shift_jis", "\u0093\u008C\u008B\u009E", "東京"],
+  ])("[CSV1] a file in %s is refused without --encoding", async (encoding, bytes, name) => {
     const { load, values } = table();
-    const content = latin1("sku,name\na,\u00CC\u00EE\u00F1\u00EA\u00E2\u00E0\n");
-    expect(await load(content)).toMatchObject({ code: 1, stderr: expect.stringMatching(/line 2 [^]*--encoding/) });
-    await load(content, "--encoding", "windows-1251");
-    expect(await values()).toEqual([{ sku: "a", name: "Москва" }]);
+    const content = latin1(`sku,name\na,${bytes}\n`);
+    const refused = { code: 1, stderr: expect.stringMatching(/file-\d+ is not valid UTF-8; .*--encoding/) };
+    expect(await load(content)).toMatchObject(refused);
+    expect(await values()).toEqual([]);
+    await load(content, "--encoding", encoding);
+    expect(await values()).toEqual([{ sku: "a", name }]);
   });
 
   test.each([
@@ -250,7 +246,8 @@ describe("import", () => {
     ["sku,v.w,v\na,1,\nb,1,2", /line 3 .* fills both/],
     ["sku,__proto__.x\na,\nb,1", /line 3 .*__proto__/],
     ["id;v\na;1", /no column "sku"[^]*"id", "v"/],
-    [Buffer.concat([Buffer.from("sku\né\n"), latin1("é\n")]), /line 3 .* UTF-8/],
+    [Buffer.concat([Buffer.from("sku\né\n"), latin1("é\n")]), /is not valid UTF-8/],
+    [Buffer.from("sku\na\n", "utf16le"), /NUL .* UTF-16 .*--encoding/],
     ["PK\u0003\u0004workbook", /\.xlsx[^]*CSV UTF-8/],
     ['{"sku":"a"}\n{"sku":"b",}', /line 2 .* is not JSON/],
     ['{"sku":"a"}\n{"sku":12345678901234567891}', /line 2 .* cannot be stored exactly/],

@@ -133,7 +133,7 @@ test("[MOV19] a file that would lose something is stored only with --lossy, and 
   expect(strict).toMatchObject({ code: 1, created: 2, lossy: [] });
   expect(reasons(strict.leftOut)).toEqual({
     "a.md": containing("--lossy"),
-    "latin.md": containing("line 2 is not valid UTF-8"),
+    "latin.md": containing("it is not valid UTF-8"),
     "nul.md": containing("NUL"),
     "large.md": containing("larger than"),
     [`${"n".repeat(252)}.md`]: containing("document name"),

@@ -192,7 +192,7 @@ test("[CLI43, CLI45] an import reads JSON in any layout, encoding and packing th
   expect(await read(saved(gzipSync(lines)))).toEqual(names);
   expect(await read(saved(Buffer.from(`\uFEFF${lines}`, "utf16le")))).toEqual(names);
   await expect(read(saved(gzipSync(lines).subarray(0, -12)))).rejects.toThrow(/cannot be unpacked/);
-  await expect(read(saved(Buffer.from(lines, "latin1")))).rejects.toThrow(/^line 3 of .* not UTF-8/);
+  await expect(read(saved(Buffer.from(lines, "latin1")))).rejects.toThrow(/ is not valid UTF-8; save it as UTF-8$/);
   await expect(read(saved("SQLite format 3\0…"))).rejects.toThrow(
     /another program .* NAME\.yupdate .* yarrow export - --from/,
   );

@@ -31,11 +31,14 @@ describe("a configuration file", () => {
     ["the line ends of Windows", yaml.replaceAll("\n", "\r\n")],
     ["the line ends of old Macs", yaml.replaceAll("\n", "\r")],
     ["UTF-16 with a mark", Buffer.concat([Buffer.from([0xff, 0xfe]), utf16])],
-    ["UTF-16 without one", utf16],
-    ["UTF-16 the other way round", Buffer.from(utf16).swap16()],
+    ["UTF-16 the other way round", Buffer.from(`\uFEFF${yaml}`, "utf16le").swap16()],
     ["spaces that do not break", yaml.replaceAll(": ", ":\u00a0")],
   ])("[CLI43] is read with %s", (_title, content) => {
     expect(ofFile(content)).toMatchObject({ config: { data: "/srv/yarrow", cluster: "Zürich" }, warnings: [] });
+  });
+
+  test("[CLI43] in UTF-16 without a byte order mark is refused", () => {
+    expect(() => ofFile(utf16)).toThrow(/configuration file .* UTF-16 without a byte order mark; save it as UTF-8/);
   });
 
   test("[CLI43] in an old code page is read as long as nothing of a value is lost", () => {

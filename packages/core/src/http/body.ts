@@ -1,6 +1,5 @@
 /** Reads and validates request bodies: media type, size, completeness, charset and JSON schema. */
 import { isUtf8 } from "node:buffer";
-import { TextDecoder } from "node:util";
 import { YarrowError } from "@yarrow/protocol";
 import type { z } from "zod";
 import { childController } from "../base/concurrency/child-controller.ts";
@@ -8,6 +7,9 @@ import { JSON_VALUES_MAX, REQUEST_PROGRESS_BYTES } from "../base/limits.ts";
 import { unlessAborted } from "../base/concurrency/unless-aborted.ts";
 import { UPLOAD_SMALL_BYTES, uploads } from "../base/memory/upload-budget.ts";
 import type { UploadRefusal } from "../base/memory/upload-budget.ts";
+import { parseContentType } from "../base/text/content-type.ts";
+import { decodeText, normalizeEncoding } from "../base/text/text-decoding.ts";
+import type { TextSource } from "../base/text/text-decoding.ts";
 import { bodyFor } from "./body-parts.ts";
 import type { Part } from "./body-parts.ts";
 import { HttpError, jsonReply } from "./error-reply.ts";
@@ -54,8 +56,7 @@ export async function readBody(
   // A consumed body would look empty, and a PUT would then empty the document.
   if (request.wasRead()) throw new HttpError(500, "the request body was read before it reached the peer", {}, AHEAD);
   const { types, schema, streaming } = spec;
-  const [given = "", ...parameters] = (request.header("content-type") ?? "").split(";");
-  const named = given.trim().toLowerCase();
+  const { type: named, charset } = parseContentType(request.header("content-type"));
   // JSON must be declared explicitly. A cross-site form cannot send that content type without a CORS preflight.
   const takesDefault = streaming === undefined ? named === "" && schema === undefined : types[0] === "*/*";
   const type = takesDefault ? types[0] : types.find((one) => one === named);
@@ -90,8 +91,19 @@ export async function readBody(
   if (bytes instanceof Reply) return bytes;
   if (!part) received(bytes.length);
   if (schema !== undefined) return readJson(bytes, schema, spec);
-  const charset = /charset="?([^"\s]+)/i.exec(parameters.join(";"))?.[1] ?? "utf-8";
-  return { type, bytes, text: () => decodeText(bytes, charset) } satisfies RawBody;
+  return { type, bytes, text: () => decodeText(bytes, bodySource(charset)) } satisfies RawBody;
+}
+
+/** Describes a request body to the text decoder. Throws an `HttpError` if the charset is unknown. */
+export function bodySource(charset: string | undefined): TextSource {
+  if (charset !== undefined && normalizeEncoding(charset) === null)
+    throw new HttpError(415, `the charset "${charset}" is not known`);
+  return {
+    name: "the body",
+    encoding: charset,
+    remedy: 'send UTF-8, or declare its charset, as in "text/plain; charset=windows-1252"',
+    toError: (message) => new HttpError(400, message),
+  };
 }
 
 /** The fields of a small JSON body that was sent to a route without one. Any other body has none. */
@@ -307,21 +319,4 @@ function hasMoreValues(bytes: Uint8Array, valuesMax: number): boolean {
     else if ((byte === COMMA || byte === BRACKET || byte === BRACE) && ++values > valuesMax) return true;
   }
   return false;
-}
-
-function decodeText(bytes: Uint8Array, charset: string): string {
-  let decoder: TextDecoder;
-  try {
-    decoder = new TextDecoder(charset, { fatal: true });
-  } catch {
-    throw new HttpError(415, `the charset "${charset}" is not known`);
-  }
-  try {
-    return decoder.decode(bytes);
-  } catch {
-    throw new HttpError(
-      400,
-      `the text is not valid ${charset}; declare its charset, as in "text/plain; charset=windows-1252"`,
-    );
-  }
 }

@@ -16,7 +16,7 @@ import { EncryptedPeers } from "./encrypted-peers.ts";
 import { Members } from "./members.ts";
 import { formatKey, isSignedBy, KEY_START, parseKey, publicBytes, signBytes } from "./public-key.ts";
 import type { LogLine } from "../base/monitoring/log.ts";
-import { decodeSavedText } from "../base/text/text-decoding.ts";
+import { decodeCommentedText } from "../base/text/text-decoding.ts";
 import { checkRights } from "../store/startup/boot-check.ts";
 import { PeerTls } from "./peer-tls.ts";
 import { createDataFolder, replaceFile } from "../base/files/private-file.ts";
@@ -205,7 +205,7 @@ function mintKey(file: string): void {
 
 function readText(file: string): string {
   try {
-    return decodeSavedText(fs.readFileSync(file)).text;
+    return decodeCommentedText(fs.readFileSync(file), { name: file });
   } catch (error) {
     throw invalid(`cannot read the list of trusted keys: ${messageOf(error)}`);
   }

@@ -9,7 +9,7 @@ import fs from "node:fs";
 import path from "node:path";
 import { YarrowError } from "@yarrow/protocol";
 import { giveToOwner, publishSecretFile } from "../base/files/private-file.ts";
-import { decodeSavedText } from "../base/text/text-decoding.ts";
+import { decodeLeniently } from "../base/text/text-decoding.ts";
 import { formatKey, publicBytes } from "./public-key.ts";
 
 /** A key has 119 bytes. This leaves space for comments, or for a certificate in the same file. */
@@ -27,6 +27,7 @@ const MISTAKES: readonly (readonly [RegExp, string])[] = [
   [/BEGIN PUBLIC KEY|^\s*(?:ssh-)?ed25519[: ]/, "contains a public key, not a private key"],
   [/^\s*LS0tLS1CRUdJT/, "is base64-encoded; decode it with `base64 -d`"],
   [/BEGIN CERTIFICATE/, "contains a certificate, not a private key"],
+  [/\0/, "contains no private key in PEM format, and may be UTF-16 without a byte order mark; save it as UTF-8"],
 ];
 
 /** Errors: YARROW_CONFIG_INVALID. */
@@ -87,7 +88,7 @@ function readText(file: string): string {
   let problem: string;
   try {
     const found = fs.statSync(file);
-    if (found.isFile() && found.size <= FILE_BYTES_MAX) return decodeSavedText(fs.readFileSync(file)).text;
+    if (found.isFile() && found.size <= FILE_BYTES_MAX) return decodeLeniently(fs.readFileSync(file));
     // Docker creates a folder when the source of a bind mount is missing.
     problem = found.isFile() ? "is too large for a key" : found.isDirectory() ? "is a folder" : "is not a regular file";
   } catch (error) {

@@ -111,6 +111,12 @@ describe("a document over HTTP", () => {
     expect((await ask("PUT", "/documents/a", latin, { ...ISO, "content-encoding": "gzip" })).status).toBe(415);
     await ask("PUT", "/documents/a", latin, ISO);
     expect((await ask("GET", "/documents/a?format=text")).text).toBe("grün");
+    const windows = { "content-type": 'Text/Plain; charset="windows-1252";format=flowed' };
+    await ask("PUT", "/documents/a", Buffer.from([0x35, 0x80]), windows);
+    expect((await ask("PUT", "/documents/a", Buffer.from("text", "utf16le"), TEXT)).status).toBe(400);
+    for (const type of ["text/plain; charset=nonsense", "text"])
+      expect((await ask("PUT", "/documents/a", "text", { "content-type": type })).status, type).toBe(415);
+    expect((await ask("GET", "/documents/a?format=text")).text).toBe("5€");
   });
 });
 

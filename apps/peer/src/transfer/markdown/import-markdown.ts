@@ -100,12 +100,7 @@ export async function importMarkdown(folder: string, options: MarkdownImportOpti
       if (answer.outcome === "lossy") inexactFiles += 1;
       record(answer, markdown, totals, findings);
     } catch (error) {
-      if (!(error instanceof YarrowError)) throw error;
-      if (error.message.startsWith("method not allowed"))
-        throw usageError("the peer runs an earlier release, which cannot import Markdown files", "Upgrade the peer.");
-      if (error.message.startsWith("unknown parameter format"))
-        throw usageError("the peer runs an earlier release, which cannot import plain text", "Upgrade the peer.");
-      if (!OF_ONE_FILE.includes(error.code)) throw error;
+      if (!(error instanceof YarrowError && OF_ONE_FILE.includes(error.code))) throw error;
       findings.add("leftOut", { name, file, reason: error.message });
     }
   };
@@ -149,9 +144,7 @@ async function countFiles(folder: string, { format, prefix = "" }: MarkdownImpor
 }
 
 function send(peer: ControlClient, { name, text }: MarkdownFile, options: MarkdownImportOptions): Promise<Answer> {
-  const { root, replace, lossy, lineBreaks, dryRun, timeout: timeoutMs } = options;
-  // Peers of release 0.11 reject this parameter.
-  const format = options.format === "text" ? options.format : undefined;
+  const { format, root, replace, lossy, lineBreaks, dryRun, timeout: timeoutMs } = options;
   const query = { format, root, replace, lossy, lineBreaks, dryRun, timeoutMs };
   return peer.ask("PUT /import/{name}", { name, query, body: text, headers: { "content-type": "text/markdown" } });
 }

@@ -27,12 +27,7 @@ export async function readMarkdown(path: string): Promise<string> {
   // The file may have been replaced since its folder was listed.
   await using file = await openFile(path, constants.O_RDONLY | constants.O_NOFOLLOW);
   if ((await file.stat()).size > SAVED_BYTES_MAX) throw tooLarge();
-  const { text, isGarbled } = decodeSavedText(await file.readFile());
-  if (isGarbled) {
-    const line = text.slice(0, text.indexOf("\uFFFD")).split("\n").length;
-    throw new Error(`line ${line} is not valid UTF-8; save the file as UTF-8`);
-  }
-  if (text.includes("\0")) throw new Error("it contains NUL characters; save the file as UTF-8");
+  const text = decodeSavedText(await file.readFile(), { name: "it" });
   if (Buffer.byteLength(text) > MARKDOWN_FILE_BYTES_MAX) throw tooLarge();
   return text;
 }

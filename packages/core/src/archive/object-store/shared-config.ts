@@ -6,7 +6,7 @@ import { readFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { YarrowError } from "@yarrow/protocol";
-import { decodeSavedText } from "../../base/text/text-decoding.ts";
+import { decodeCommentedText } from "../../base/text/text-decoding.ts";
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -51,7 +51,7 @@ export async function readProfile(environment: Environment): Promise<Profile> {
 
 async function readText(file: string): Promise<string> {
   try {
-    return decodeSavedText(await readFile(file)).text;
+    return decodeCommentedText(await readFile(file), { name: "it" });
   } catch (error) {
     if (["ENOENT", "ENOTDIR"].includes((error as NodeJS.ErrnoException).code ?? "")) return "";
     throw new YarrowError("YARROW_CONFIG_INVALID", `${file} cannot be read: ${(error as Error).message}`, {

@@ -11,7 +11,7 @@ import tls from "node:tls";
 import type { SecureContext, SecureContextOptions } from "node:tls";
 import { YarrowError } from "@yarrow/protocol";
 import { messageOf } from "../errors/error-message.ts";
-import { decodeSavedText } from "../text/text-decoding.ts";
+import { decodeLeniently, decodeSavedText } from "../text/text-decoding.ts";
 
 export interface CertificateFiles {
   /** The path of the certificate and its chain. */
@@ -40,6 +40,7 @@ const LIFETIME_LEFT_MIN = 1 / 10;
 const PEM = /-----BEGIN ([A-Z0-9 ]+)-----[\s\S]+?-----END \1-----/g;
 /** A PKCS #12 file is an ASN.1 sequence that starts with the version number 3 (RFC 7292, section 4). */
 const PKCS12_START = /^30(?:80|82.{4}|83.{6})020103/;
+const FORMAT_HINT = "The file must be in PEM or DER format. PEM in UTF-16 needs a byte order mark.";
 const PASSPHRASE_HINT =
   "Put the passphrase in a file and pass it as --tls-passphrase-file (option tls.passphraseFile).";
 
@@ -116,7 +117,7 @@ function certificatesIn(saved: SavedFile): readonly X509Certificate[] {
   } catch (error) {
     const hint = isPkcs12(saved)
       ? "This is a PKCS #12 file, which includes its key. Pass it as --tls-cert and omit --tls-key."
-      : "The file must be in PEM or DER format.";
+      : FORMAT_HINT;
     throw invalid(`${file} is not a certificate: ${messageOf(error)}`, hint);
   }
 }
@@ -157,7 +158,8 @@ function keyIn({ file, bytes, blocks }: SavedFile, passphrase: string | undefine
   }
   const isEncrypted = pem?.includes("ENCRYPTED") ?? isEncryptedDer(bytes);
   // OpenSSL's message is omitted, because it could quote the key.
-  throw isEncrypted ? passphraseError(file, passphrase) : invalid(`there is no readable private key in ${file}`);
+  if (isEncrypted) throw passphraseError(file, passphrase);
+  throw invalid(`there is no readable private key in ${file}`, FORMAT_HINT);
 }
 
 /** The error for a wrong passphrase cannot tell, because one in 256 decrypts to valid padding and then fails to parse. */
@@ -179,8 +181,7 @@ function passphraseError(file: string, passphrase: string | undefined): YarrowEr
 
 /** The first line without its line ending, as with `openssl -passin file:`. */
 function readPassphrase(file: string): string {
-  const { text, isGarbled } = decodeSavedText(readFile(file).bytes);
-  if (isGarbled) throw invalid(`the passphrase in ${file} is not valid UTF-8`, "Save the file as UTF-8.");
+  const text = decodeSavedText(readFile(file).bytes, { name: `the passphrase in ${file}`, toError: invalid });
   return text.split("\n", 1)[0] ?? "";
 }
 
@@ -191,7 +192,7 @@ function readFile(file: string): SavedFile {
   } catch (error) {
     throw invalid(`cannot read ${file}: ${messageOf(error)}`);
   }
-  const blocks = [...decodeSavedText(bytes).text.matchAll(PEM)].map(([pem, label = ""]) => ({
+  const blocks = [...decodeLeniently(bytes).matchAll(PEM)].map(([pem, label = ""]) => ({
     label,
     pem: rewrap(pem),
   }));

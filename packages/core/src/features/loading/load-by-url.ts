@@ -10,6 +10,7 @@ import {
   postSigned,
   readResponse,
 } from "../../base/network/signed-request.ts";
+import { parseContentType } from "../../base/text/content-type.ts";
 import { decodeSavedText } from "../../base/text/text-decoding.ts";
 import { defaultAuthorities } from "../../base/network/trusted-authorities.ts";
 import { LoadMemory } from "./load-memory.ts";
@@ -32,8 +33,7 @@ export function loadByUrl({ url, secret }: { readonly url: string; readonly secr
     const revision = response.headers.get(REVISION_HEADER) ?? undefined;
     const row = revision === undefined ? {} : { revision };
     if (response.status === 204) return revision === undefined ? "empty" : { format: "empty", revision };
-    const [given = "", ...parameters] = (response.headers.get("content-type") ?? "").split(";");
-    const type = given.trim().toLowerCase();
+    const { type, charset } = parseContentType(response.headers.get("content-type"));
     if (response.status === 403 && type === "application/json") return readRefusal(response);
     const problem = problemOf(response, type);
     if (problem !== undefined) {
@@ -48,7 +48,12 @@ export function loadByUrl({ url, secret }: { readonly url: string; readonly secr
     if (body.length === 0) throw new Error("the response is empty; answer 204 for a document without content");
     if (type === UPDATE) return { format: "update", content: body, ...row };
     const root = response.headers.get("yarrow-root") ?? undefined;
-    const text = decodeText(body, /charset="?([^";\s]+)/i.exec(parameters.join(";"))?.[1]);
+    const text = decodeSavedText(body, {
+      name: "the response",
+      encoding: charset,
+      remedy: "send UTF-8, or declare its charset in the Content-Type",
+      toError: (message) => new Error(message),
+    });
     if (type === MARKDOWN) return { format: "markdown", content: text, root, ...row };
     const json = parseJson(text) as Partial<ProseMirrorNode & { roots: LoadedRoots["content"] }> | null;
     if (json?.roots !== undefined && json.type === undefined) return { format: "roots", content: json.roots, ...row };
@@ -79,18 +84,4 @@ function problemOf({ status, headers }: Response, type: string): string | undefi
   if (!TYPES.includes(type)) return `the response has the type "${type.slice(0, 80)}"; send ${TYPES.join(", or ")}`;
   const isEncoded = (headers.get("content-encoding") ?? "identity").toLowerCase() !== "identity";
   return isEncoded ? "the response has a Content-Encoding; send it uncompressed" : undefined;
-}
-
-/** A byte-order mark overrides the declared charset, as it does in browsers. Garbled text must never be stored. */
-function decodeText(body: Buffer, charset = "utf-8"): string {
-  const hasMark = /^(?:efbbbf|fffe|feff)/.test(body.toString("hex", 0, 3));
-  if (hasMark || /^utf-?8$/i.test(charset)) {
-    const { text, isGarbled } = decodeSavedText(body);
-    if (!isGarbled) return text;
-  }
-  try {
-    return new TextDecoder(hasMark ? "utf-8" : charset, { fatal: true }).decode(body);
-  } catch {
-    throw new Error(`the response is not valid ${charset.slice(0, 40)}; declare its charset in the Content-Type`);
-  }
 }

@@ -3,10 +3,8 @@ import { CONTENT_BYTES_MAX, formatBase, parseBase, unknownBase } from "@yarrow/c
 import { DOCUMENT_BYTES_MAX } from "@yarrow/protocol";
 import { z } from "zod";
 import type { WriteResult } from "../../api/content.ts";
-import { decodeSavedText } from "../../base/text/text-decoding.ts";
 import type { SourceOptions } from "../../features/content/peer-content.ts";
 import type { RenderedContent } from "../../features/content/content-work.ts";
-import { HttpError } from "../error-reply.ts";
 import { Reply } from "../reply.ts";
 import { choice, flag, list, rawBody, route, text, waiting, whole } from "../route.ts";
 import type { BodySpec, RawBody, RouteContext } from "../route.ts";
@@ -148,7 +146,7 @@ function write(
   const { content, name, body, query, expects, signal, by, principal } = context;
   if (query.base !== undefined && !mayUseBase(context, query.base))
     throw unknownBase(name, "without the right to history, an earlier base must come from your own read at this peer");
-  const source = format === "text" ? decodeBody(body) : decodeMarkup(body);
+  const source = body.text();
   const wantsTransition = context.caller.history !== false;
   return content.writeSource(name, source, { ...query, format, expects, signal, by, principal, wantsTransition });
 }
@@ -158,19 +156,4 @@ function mayUseBase(context: RouteContext<unknown, unknown>, base: string): bool
   if (context.caller.history !== false || wasIssued(context, base)) return true;
   const [given, current] = [parseBase(base), parseBase(currentBase(context) ?? "")];
   return given !== undefined && given.incarnation === current?.incarnation && given.fingerprint === current.fingerprint;
-}
-
-/** UTF-16 without a byte-order mark is also valid UTF-8, with a NUL next to each ASCII character. */
-export function decodeMarkup(body: RawBody): string {
-  const source = decodeBody(body);
-  if (!source.includes("\0")) return source;
-  throw new HttpError(400, 'the body contains NUL characters; if it is UTF-16, add "; charset=utf-16le" to its type');
-}
-
-/** A UTF-16 byte-order mark overrides the declared charset, as it does in browsers. */
-function decodeBody(body: RawBody): string {
-  const [first, second] = body.bytes;
-  const isUtf16 = (first === 0xff && second === 0xfe) || (first === 0xfe && second === 0xff);
-  const saved = isUtf16 ? decodeSavedText(body.bytes) : undefined;
-  return saved === undefined || saved.isGarbled ? body.text() : saved.text;
 }

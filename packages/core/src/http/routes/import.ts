@@ -5,7 +5,7 @@ import { JSON_VALUES_MAX } from "../../base/limits.ts";
 import { MARKDOWN_OUTCOMES, importMarkdown } from "../../features/content/import-markdown.ts";
 import { MARKDOWN_FILE_BYTES_MAX } from "../../features/content/limits.ts";
 import { choice, flag, jsonBody, list, rawBody, route, text, waiting, whole } from "../route.ts";
-import { MARKDOWN, decodeMarkup } from "./content.ts";
+import { MARKDOWN } from "./content.ts";
 
 /**
  * Size of a document that an operator may import from a full export. A merge can take a document past the limit for
@@ -94,7 +94,7 @@ export const importRoutes = {
       const reason = collections.replica.notYet();
       if (reason !== undefined)
         throw new YarrowError("YARROW_PEER_BUSY", `${reason}; use another peer, or try again later`);
-      return importMarkdown(content, name, decodeMarkup(file), { ...query, by, principal, signal });
+      return importMarkdown(content, name, file.text(), { ...query, by, principal, signal });
     },
   }),
 };

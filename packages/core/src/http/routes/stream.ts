@@ -1,7 +1,9 @@
 /** The route that writes a request body into a document while it arrives. */
-import { TextDecoder } from "node:util";
 import { CONTENT_BYTES_MAX } from "@yarrow/content";
 import { DOCUMENT_BYTES_MAX, YarrowError } from "@yarrow/protocol";
+import { parseContentType } from "../../base/text/content-type.ts";
+import { decodeChunks } from "../../base/text/text-decoding.ts";
+import { bodySource } from "../body.ts";
 import { HttpError } from "../error-reply.ts";
 import { choice, flag, route, streamedBody, text, waiting } from "../route.ts";
 import type { RouteContext, StreamedBody } from "../route.ts";
@@ -34,8 +36,9 @@ export const streamRoutes = {
       const { content, name, query, body, expects, signal, by } = context;
       const { find, append = false, format: given, ...rules } = query;
       if (append === (find !== undefined)) throw new HttpError(400, "give either find or append=true");
-      const pieces = decode(context, decoderFor(body));
-      const appended = given ?? (/^text\/plain\s*(?:;|$)/i.test(body.type ?? "") ? "text" : "markdown");
+      const { type, charset } = parseContentType(body.type);
+      const pieces = decodeChunks(permittedChunks(context), bodySource(charset));
+      const appended = given ?? (type === "text/plain" ? "text" : "markdown");
       const format = append ? appended : "replace";
       const options = { ...rules, format, append, expects, signal, by, principal: context.principal } as const;
       return content.write(name, append ? pieces : { find, replace: pieces }, options).catch((error: unknown) => {
@@ -53,27 +56,10 @@ function tooLarge(): YarrowError {
   return new YarrowError("YARROW_UPDATE_TOO_LARGE", `the body is larger than the limit of ${limits}`);
 }
 
-function decoderFor({ type = "" }: StreamedBody): TextDecoder {
-  const charset = /charset="?([^";\s]+)/i.exec(type)?.[1] ?? "utf-8";
-  try {
-    return new TextDecoder(charset, { fatal: true });
-  } catch {
-    throw new HttpError(415, `the charset "${charset}" is not known`);
-  }
-}
-
-async function* decode(context: RouteContext<unknown, StreamedBody>, decoder: TextDecoder): AsyncGenerator<string> {
-  const textOf = (chunk?: Uint8Array): string => {
-    try {
-      return decoder.decode(chunk, { stream: chunk !== undefined });
-    } catch {
-      throw new HttpError(400, `the text is not valid ${decoder.encoding}`);
-    }
-  };
+async function* permittedChunks(context: RouteContext<unknown, StreamedBody>): AsyncGenerator<Uint8Array, void> {
   for await (const chunk of context.body.chunks) {
     // A grant can run out before its timer fires.
     await context.sending(0);
-    yield textOf(chunk);
+    yield chunk;
   }
-  yield textOf();
 }
