@@ -53,7 +53,7 @@ async function* readLines(
 ): AsyncGenerator<ImportedDocument, void> {
   for await (const object of readObjects(bytes, place)) {
     const { value, line, done } = object;
-    // Earlier releases ignored other keys next to `update`, so such a line is never read as a state.
+    // A line with `update` may have any other keys, so it is never read as a state.
     const state = "incarnation" in value && !("update" in value) ? stateIn(object, place) : undefined;
     const update = state?.update ?? bytesOf(value["update"]);
     if (update === undefined) throw invalid(place, line, "has no update in base64");

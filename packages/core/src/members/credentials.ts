@@ -103,8 +103,7 @@ function memberPolicy(members: Members): Policy {
       return members.owned === undefined ? undefined : (theirs: Uint8Array) => members.roleOf(theirs);
     },
     whyNot: (theirs) => members.whyNot(theirs),
-    // Without an owner, no key is checked and peer TLS would keep no one out. A peer may then downgrade to a release
-    // without it.
+    // Without an owner, no key is checked and peer TLS would keep no one out.
     whyNotClear: () =>
       members.owned === undefined ? undefined : "did not use peer TLS, which members of a cluster require",
     demandsTls: () => members.owned !== undefined,
