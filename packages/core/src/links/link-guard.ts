@@ -152,13 +152,9 @@ export class LinkGuard {
     const header = headers[LOCAL_PROOF_HEADER];
     const writer =
       connection.endpoint === "configured" || connection.endpoint === "discovered" ? "acceptor" : "dialler";
-    const decide = (proof: Connection["proof"]): Admission => admit({ ...connection, proof }, this.settings());
-    let evidence = NO_EVIDENCE;
-    if (typeof header === "string") evidence = await this.#proofs.verify(socket, writer, header);
-    // Asking the kernel is slower, so it is skipped unless the answer could matter.
-    else if (decide(connection.proof) !== "open" && decide("same-user") === "local-key")
-      evidence = await this.#proofs.inspect(socket);
-    return { admission: decide(evidence.proof === "none" ? connection.proof : evidence.proof), evidence };
+    const evidence = typeof header === "string" ? await this.#proofs.verify(socket, writer, header) : NO_EVIDENCE;
+    const proof = evidence.proof === "none" ? connection.proof : evidence.proof;
+    return { admission: admit({ ...connection, proof }, this.settings()), evidence };
   }
 
   #report(): void {

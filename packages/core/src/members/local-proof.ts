@@ -21,7 +21,6 @@ import { keyOfOwnFolder, recordOwnFolder } from "./own-folders.ts";
 import { isLoopback } from "../base/network/host-port.ts";
 import { KEY_FILE } from "./credentials.ts";
 import { isSignedBy, publicBytes } from "./public-key.ts";
-import { foldersAtOtherEnd, tcpEnds } from "./socket-owner.ts";
 
 export const LOCAL_PROOF_HEADER = "yarrow-local";
 
@@ -73,15 +72,6 @@ export class LocalProofs {
     return isDirect ? { proof: "same-machine", keys: [] } : NO_EVIDENCE;
   }
 
-  /** Identifies a peer of a release before 0.2.0, which sends no header, by asking the kernel. Never rejects. */
-  async inspect(socket: Socket): Promise<LocalEvidence> {
-    if (!isLocalConnection(socket)) return NO_EVIDENCE;
-    const folders = await foldersAtOtherEnd(socket);
-    const found = await Promise.all(folders.map((folder) => this.#readOwnKey(folder)));
-    const keys = found.filter((key) => key !== undefined);
-    return keys.length === 0 ? NO_EVIDENCE : { proof: "same-user", keys };
-  }
-
   #record(): void {
     try {
       recordOwnFolder(this.#folder, publicBytes(createPrivateKey(fs.readFileSync(path.join(this.#folder, KEY_FILE)))));
@@ -131,6 +121,18 @@ export class LocalProofs {
 /** Whether the TCP connection ends on this machine, at a peer or at a forwarder. */
 export function isLocalConnection({ remoteAddress, localAddress }: Socket): boolean {
   return remoteAddress !== undefined && (isLoopback(remoteAddress) || remoteAddress === localAddress);
+}
+
+/** Both ends of a connection as `address:port`, in a form that is the same on IPv4 and dual-stack sockets. */
+function tcpEnds(socket: Socket): { readonly local: string; readonly remote: string } {
+  return {
+    local: endOf(socket.localAddress, socket.localPort),
+    remote: endOf(socket.remoteAddress, socket.remotePort),
+  };
+}
+
+function endOf(address: string | undefined, port: number | undefined): string {
+  return `${address?.replace(/^::ffff:(?=\d+\.)|%.*$/gi, "")}:${port}`;
 }
 
 function statementOf(writer: Side, from: string, to: string): Buffer {

@@ -1,12 +1,9 @@
 /** Link admission with real peers and sockets, including the manual's table of peer links. Needs Linux. */
-import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { chmodSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { createServer as createHttpServer } from "node:http";
 import { connect, createServer } from "node:net";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
-import { fileURLToPath } from "node:url";
 import { encodeFrame, encodeMessage, LINK_SUBPROTOCOL } from "@yarrow/protocol";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
@@ -231,33 +228,5 @@ describe("outgoing links", () => {
     await until(() => facts.some(({ kind, code }) => kind === "no-link" && code === "YARROW_CREDENTIAL_REFUSED"));
     expect(openLinks(peer).map(({ peerId }) => peerId)).toEqual([hub.peerId]);
     expect(openLinks(stranger)).toHaveLength(1);
-  });
-});
-
-describe("a peer of a release before 0.2.0", () => {
-  async function startOld(target, mode) {
-    const script = fileURLToPath(new URL("headerless-peer.ts", import.meta.url));
-    const words = ["--conditions=yarrow-src", script, temporaryFolder(), target, mode];
-    const child = spawn(process.execPath, words, { stdio: ["ignore", "pipe", "inherit"] });
-    const exited = once(child, "exit");
-    onTestFinished(async () => void (child.kill("SIGKILL"), await exited));
-    const [line] = await once(createInterface(child.stdout), "line");
-    return line.split(" ");
-  }
-
-  it("links when the same user runs it, but connections that its process forwards do not", LONG, async () => {
-    const peer = await startPeer(AUTH);
-    const [, forwarded] = await startOld(peer.url, "dial");
-    await until(() => openLinks(peer).length === 1);
-    const stranger = await RawClient.link(forwarded);
-    stranger.say(helloOf(peer.status().clusterId));
-    expect((await stranger.closed).reason).toMatch(/^YARROW_CREDENTIAL_REFUSED/);
-  });
-
-  it("is recognised when it is dialled", LONG, async () => {
-    const [url] = await startOld("ws://127.0.0.1:1", "wait");
-    const peer = await startPeer({ ...AUTH, listen: undefined, peers: [url] });
-    await until(() => openLinks(peer).length === 1);
-    expect(warningOf(peer)).toBeUndefined();
   });
 });
