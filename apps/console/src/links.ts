@@ -29,8 +29,6 @@ export const LINK_STATES: Readonly<Record<LinkState, { label: string; tone: Tone
 const PING_OVERDUE_MS = 1_000;
 /** How long a lost link stays on the page after the peer has stopped listing it. */
 const REMEMBER_MS = 10 * 60_000;
-/** The only version that does not report itself. */
-const FIRST_VERSION = "0.1.0";
 
 /** Remembers linked peers, because the status omits a lost link to a peer that is not expected back. */
 export class LinkTracker {
@@ -77,7 +75,7 @@ export class LinkTracker {
       link: { ...link, role: link.role ?? last?.role ?? null },
       name: link.peerId === null ? (link.url ?? "unknown") : peerLabel(link.peerId, link.name),
       state,
-      version: last === undefined ? "" : (last.version ?? FIRST_VERSION),
+      version: last?.version ?? "",
       lagMs: LINK_STATES[state].isUp ? lagMs : null,
     };
   }

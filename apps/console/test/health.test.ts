@@ -42,7 +42,7 @@ const HEALTHY = {
 
 it.each([
   [{}, { state: "synced", version: "0.2.0", lagMs: 0 }],
-  [{ version: null }, { version: "0.1.0" }],
+  [{ version: null }, { version: "" }],
   [{ unansweredMs: 1_100 }, { state: "silent", lagMs: null }],
   [{ unansweredMs: 1_100, rttMs: 700 }, { state: "synced" }],
   [{ feedsUs: false, follower: { lagMs: 40 } }, { lagMs: 40 }],

@@ -84,8 +84,7 @@ async function ask(search: Search, url: string, turn: number): Promise<Offer> {
   try {
     const verdict = await guard.outgoing(url, response, proxy !== undefined);
     const offer = await incoming.next();
-    // An earlier release takes the request for a link, and sends its hello.
-    if (offer.type !== "offer") throw new Error("its release has no database transfer");
+    if (offer.type !== "offer") throw new Error("it did not answer with an offer");
     const statements = offer.statements.map((text) => new Uint8Array(Buffer.from(text, "base64url")));
     // Only a link may use up an invitation.
     credentials.statements.take(statements.filter((statement) => !isApplication(statement)));

@@ -10,7 +10,7 @@ export const TRANSFER_VERSION = 1;
 /** The files in the order in which they are copied and sent. The projection must never be ahead of the replica. */
 export const TRANSFER_FILES: readonly string[] = [PROJECTION_FILE, DATABASE_FILE];
 
-/** It travels in the query of a link's upgrade request, which earlier releases ignore. */
+/** It travels in the query of a link's upgrade request. */
 export interface TransferRequest {
   readonly version: number;
   /** Undefined if the receiver joins the first cluster that it reaches. */

@@ -21,8 +21,7 @@ export interface Site {
 /** The address is this peer's own, or that of a peer with enough other links. */
 const HARMLESS: ReadonlySet<string> = new Set(["YARROW_LINK_SELF", "YARROW_VIEW_FULL", "YARROW_LINK_SHED"]);
 
-/** The status may be of an earlier release, which has neither times nor reports. */
-export function listSites({ links, indirect = [] }: Pick<Status, "links"> & Partial<Status>): Site[] {
+export function listSites({ links, indirect }: Status): Site[] {
   const sites = new Map<string, Site>();
   for (const link of links) {
     const { peerId, url, state, via, trouble, lastSeenMs } = link;

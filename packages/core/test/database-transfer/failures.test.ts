@@ -59,7 +59,7 @@ describe("a broken connection", () => {
   });
 
   it.each([
-    ["offer", Buffer.of(1, 0), "its release has no database transfer"],
+    ["offer", Buffer.of(1, 0), "it did not answer with an offer"],
     ["file query.db", '{"type":"file","name":"../identity.key","bytes":1}', "an invalid message"],
     ["file query.db", '{"type":"end"}', "unable to open database file"],
     ["bytes yarrow.db", Buffer.of(0), "yarrow.db does not have the announced size"],

@@ -73,25 +73,25 @@ const documentKey = z
 
 const memberState = z.object({
   round: z.int(),
-  /** The reservations, under the key that all releases use. */
+  /** The reservations. */
   claims: z.array(z.tuple([documentKey, z.string().max(64)])).max(CONSUMER_RESERVATIONS_MAX),
   /** By member: the round that is answered, and one letter per reservation. */
   answers: z.record(z.string(), z.tuple([z.int(), z.string()])),
   receipts: z.array(z.string().max(64)).max(RECEIPTS_PUBLISHED),
-  /** By member: one age per reservation of its answer. Absent before 0.4.0. */
-  ages: z.record(z.string(), z.string()).optional(),
+  /** By member: one age per reservation of its answer. */
+  ages: z.record(z.string(), z.string()),
   /** The indexes of the reservations for `onStuck`. */
-  stuck: z.array(z.int()).max(CONSUMER_RESERVATIONS_MAX).optional(),
-  /** By member: the indexes of its reservations that are `isLoaded`. Absent before 0.4.0. */
-  loaded: z.record(z.string(), z.array(z.int()).max(CONSUMER_RESERVATIONS_MAX)).optional(),
+  stuck: z.array(z.int()).max(CONSUMER_RESERVATIONS_MAX),
+  /** By member: the indexes of its reservations that are `isLoaded`. */
+  loaded: z.record(z.string(), z.array(z.int()).max(CONSUMER_RESERVATIONS_MAX)),
 });
 
 type MemberState = z.infer<typeof memberState>;
 
 interface Answer {
   readonly letters: string;
-  readonly ages: string | undefined;
-  readonly loaded: readonly number[] | undefined;
+  readonly ages: string;
+  readonly loaded: readonly number[];
 }
 
 interface Round {
@@ -219,13 +219,13 @@ export class Reservations {
     if (round === this.#roundNumber)
       this.#round?.answers.set(member, {
         letters,
-        ages: state.ages?.[this.#doc.clientID],
-        loaded: state.loaded?.[this.#doc.clientID],
+        ages: state.ages[this.#doc.clientID] ?? "",
+        loaded: state.loaded[this.#doc.clientID] ?? [],
       });
     this.#answer(member, state);
   }
 
-  #answer(member: number, { round, claims: reservations, receipts, stuck = [] }: MemberState): void {
+  #answer(member: number, { round, claims: reservations, receipts, stuck }: MemberState): void {
     if (reservations.length === 0 || this.#answers.get(member)?.round === round) return;
     const nowMs = Date.now();
     for (const reservation of stuck.flatMap((index) => reservations.slice(index, index + 1)))
@@ -276,7 +276,7 @@ export class Reservations {
       if (round.conceded.has(key)) letters.push(LETTERS.reserved);
       const verdict = VERDICTS.find((one) => letters.includes(LETTERS[one])) ?? "free";
       if (verdict === "delivered") return { verdict, beganMs: beganMsOf(answers, index, round.askedMs) };
-      return { verdict, isLoaded: answers.some(({ loaded }) => loaded?.includes(index)) };
+      return { verdict, isLoaded: answers.some(({ loaded }) => loaded.includes(index)) };
     });
     round.done(judgements);
   }
@@ -304,11 +304,10 @@ function encodeAge(ageMs: number): string {
   return steps < 36 ** 2 ? steps.toString(36).padStart(2, "0") : NO_AGE;
 }
 
-/** The earliest time that any member gives. An earlier release gives none, and is believed if no other member knows. */
+/** The earliest time that any member gives. */
 function beganMsOf(answers: readonly Answer[], index: number, askedMs: number): number {
   const confirming = answers.filter(({ letters }) => letters[index] === LETTERS.delivered);
-  const steps = confirming.map(({ ages = "" }) => Number.parseInt(ages.slice(2 * index, 2 * index + 2), 36));
+  const steps = confirming.map(({ ages }) => Number.parseInt(ages.slice(2 * index, 2 * index + 2), 36));
   const known = steps.filter((step) => step >= 0);
-  if (known.length > 0) return askedMs + 1 - AGE_STEP ** Math.max(...known);
-  return confirming.some(({ ages }) => ages === undefined) ? askedMs : UNKNOWN_MS;
+  return known.length > 0 ? askedMs + 1 - AGE_STEP ** Math.max(...known) : UNKNOWN_MS;
 }
