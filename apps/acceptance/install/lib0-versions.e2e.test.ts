@@ -11,7 +11,6 @@ const range: string = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"
 const FILES = [
   "apps/acceptance/install/lib0-bytes.test.ts",
   "packages/protocol/test/codec.test.ts",
-  "packages/protocol/test/version-3.test.ts",
   "packages/replica/test/document/fingerprint.test.ts",
   "packages/replica/test/document/names.test.ts",
 ];

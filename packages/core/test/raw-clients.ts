@@ -2,6 +2,7 @@
 import { once } from "node:events";
 import type { ClientRequest } from "node:http";
 import { LINK_SUBPROTOCOL, decodeFrame, encodeFrame, encodeMessage } from "@yarrow/protocol";
+import { PROTOCOL_VERSION, PROTOCOL_VERSION_MIN } from "@yarrow/protocol";
 import type { Hello, Message } from "@yarrow/protocol";
 import { onTestFinished } from "vitest";
 import { WebSocket } from "ws";
@@ -96,8 +97,8 @@ export function varUint(value: number): Uint8Array {
 export function helloOf(clusterId: Hello["clusterId"], changes: Partial<Hello> = {}): Hello {
   return {
     type: "hello",
-    protocolMin: 3,
-    protocolMax: 3,
+    protocolMin: PROTOCOL_VERSION_MIN,
+    protocolMax: PROTOCOL_VERSION,
     fingerprintVersion: 1,
     features: 0,
     clusterId,

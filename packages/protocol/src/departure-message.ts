@@ -1,4 +1,4 @@
-/** The messages with which an ephemeral peer hands over its data and leaves, with their encoding. Since version 8. */
+/** The messages with which an ephemeral peer hands over its data and leaves, with their encoding. */
 import * as read from "./decode-fields.ts";
 import type { Encoder } from "./encode-fields.ts";
 import { blob, list, text, uint } from "./encode-fields.ts";

@@ -260,7 +260,8 @@ export type YarrowErrorCode =
   | "YARROW_CLUSTER_UNDECIDED"
   /**
    * The two peers have no protocol version in common. The link is rejected and retried. The message says which peer to
-   * upgrade. Every release can link with the previous one.
+   * upgrade. The newer one reports the problem `replication`, with the step. A command also fails with this code if
+   * the peer's release is too old for it.
    */
   | "YARROW_PROTOCOL_UNSUPPORTED"
   /**

@@ -1,4 +1,4 @@
-/** The messages with which peers report their health, with their encoding. Since version 7. */
+/** The messages with which peers report their health, with their encoding. */
 import * as read from "./decode-fields.ts";
 import type { Encoder } from "./encode-fields.ts";
 import { list, maybe, raw, text, uint } from "./encode-fields.ts";

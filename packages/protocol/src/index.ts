@@ -40,8 +40,6 @@ export {
 } from "./limits.ts";
 export {
   DEMOTION_ROUND_MIN,
-  DEMOTION_SINCE_VERSION,
-  EPHEMERAL_SINCE_VERSION,
   EXPRESS_ROUND,
   FEATURE_COMPRESSION,
   FEATURE_EPHEMERAL,
@@ -55,10 +53,8 @@ export {
   FINGERPRINT_VERSION,
   HAND_OVER_ROUND_MIN,
   LINK_SUBPROTOCOL,
-  METERED_SINCE_VERSION,
   PROTOCOL_VERSION,
   PROTOCOL_VERSION_MIN,
-  REVOCATIONS_FIRST_SINCE_VERSION,
   REVOCATIONS_ROUND,
 } from "./version.ts";
 export type {
@@ -123,8 +119,8 @@ export { beginsDemotionReply, decodePartial } from "./decode-partial.ts";
 export type { Deflated, Kept, KeptUpdate, Remainder } from "./transfer-message.ts";
 export { REPORTED_WRITERS_MAX } from "./search-progress.ts";
 export type { SearchMarks, SearchProgress } from "./search-progress.ts";
-export type { StatementRange } from "./version-7-fields.ts";
-export { STATEMENT_HASH_BYTES, STATEMENT_HASHES_MAX, STATEMENT_RANGES_MAX } from "./version-7-fields.ts";
+export type { StatementRange } from "./wanted-and-ranges.ts";
+export { STATEMENT_HASH_BYTES, STATEMENT_HASHES_MAX, STATEMENT_RANGES_MAX } from "./wanted-and-ranges.ts";
 export type { PeerAddress } from "./peer-address.ts";
 export { normalPeerAddress, readPeerAddress } from "./peer-address.ts";
 export { Reader, equalBytes, fromHex, toHex } from "./reader.ts";

@@ -1,4 +1,4 @@
-/** The optional last field of `broadcast` since version 8. Earlier versions ignore it, and do not forward it. */
+/** The optional last field of `broadcast`. */
 import type { Encoder } from "./encode-fields.ts";
 import { raw, uint } from "./encode-fields.ts";
 import { fromHex } from "./reader.ts";

@@ -15,7 +15,7 @@ export type LinkPriority = "low" | "high" | "join" | "keep";
  */
 interface Neighbour {
   readonly type: "neighbour";
-  /** See `Hello.revocations`. Since version 8. */
+  /** See `Hello.revocations`. */
   readonly revocations?: Uint8Array | undefined;
 }
 
@@ -36,11 +36,11 @@ export interface MemberEntry {
   readonly ageMs: number;
   /** Addresses at which it was reached; empty for a peer that only dials out. */
   readonly urls: readonly string[];
-  /** Its disk goes with its process, so it is not awaited once it has gone. Since version 8. */
+  /** Its disk goes with its process, so it is not awaited once it has gone. */
   readonly ephemeral?: true;
 }
 
-/** The byte that introduces the positions of a message's ephemeral members. Earlier versions ignore them. */
+/** The byte that introduces the positions of a message's ephemeral members. */
 export const EPHEMERAL_TAG = 8;
 
 /** Announces a newly joined peer along a random walk. The peer at the end of the walk dials it. */

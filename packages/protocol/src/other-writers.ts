@@ -1,4 +1,4 @@
-/** The optional last field of `lag-report` since version 9. Trailing bytes without its marker belong to a later version. */
+/** The optional last field of `lag-report`. Trailing bytes without its marker belong to a later version. */
 import * as read from "./decode-fields.ts";
 import type { Encoder } from "./encode-fields.ts";
 import { list, raw, uint } from "./encode-fields.ts";

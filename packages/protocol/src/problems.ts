@@ -110,7 +110,7 @@ export const PROBLEMS = {
     message: "a link to a trusted peer is not encrypted",
     isWarning: true,
     title: "A link is not encrypted",
-    remedy: "Upgrade both peers, give both `--trust`, and link to a peer's own port or to a `wss://` address.",
+    remedy: "Give both peers `--trust`, and link to a peer's own port or to a `wss://` address.",
   },
   /** The open file limit is nearly reached. */
   files: {
@@ -194,7 +194,7 @@ export const PROBLEMS = {
     title: "The database was damaged and has been repaired",
     remedy: "Check the disk. Linked peers supply what was lost.",
   },
-  /** Some documents keep differing from those of a linked peer, or all configured peers refuse this one. */
+  /** Documents keep differing from those of a linked peer, all configured peers refuse this one, or a peer is too old. */
   replication: {
     message: "some documents do not replicate; retrying",
     title: "Some documents do not replicate",

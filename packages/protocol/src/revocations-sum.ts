@@ -1,4 +1,4 @@
-/** The optional last field of `hello` and `neighbour` since version 8. Earlier versions ignore it. */
+/** The optional last field of `hello` and `neighbour`. */
 import type { Encoder } from "./encode-fields.ts";
 import { raw, uint } from "./encode-fields.ts";
 import type { Reader } from "./reader.ts";

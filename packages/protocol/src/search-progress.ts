@@ -1,4 +1,4 @@
-/** The optional last field of `digest` and `beat` since version 10. Trailing bytes without its marker belong to a later version. */
+/** The optional last field of `digest` and `beat`. Trailing bytes without its marker belong to a later version. */
 import * as read from "./decode-fields.ts";
 import type { Encoder } from "./encode-fields.ts";
 import { list, raw, uint } from "./encode-fields.ts";

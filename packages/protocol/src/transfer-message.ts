@@ -3,7 +3,7 @@ import type { Incarnation } from "./ids.ts";
 
 export type TransferMessage = Deflated | Kept | Remainder;
 
-/** A compressed `fragment`. Since version 6. */
+/** A compressed `fragment`. */
 export interface Deflated {
   readonly type: "deflated";
   readonly transfer: number;
@@ -25,13 +25,13 @@ export interface KeptUpdate {
   readonly digest: Uint8Array;
 }
 
-/** Lists what the sender has kept from its earlier links to the receiver. Sent when a link opens. Since version 6. */
+/** Lists what the sender has kept from its earlier links to the receiver. Sent when a link opens. */
 export interface Kept {
   readonly type: "kept";
   readonly updates: readonly KeptUpdate[];
 }
 
-/** Completes a {@link KeptUpdate}. Since version 6. */
+/** Completes a {@link KeptUpdate}. */
 export interface Remainder {
   readonly type: "remainder";
   readonly name: string;

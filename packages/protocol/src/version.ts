@@ -1,13 +1,13 @@
 /**
- * Version numbers of the peer protocol. docs/PROTOCOL.md has their history. `test/version.test.ts` pins a hash of the
- * wire format to the version, so neither can change without the other.
+ * Version numbers of the peer protocol. `test/version.test.ts` pins a hash of the wire format to the version, so neither
+ * can change without the other.
  */
 
 /** The newest version that this release supports. */
 export const PROTOCOL_VERSION = 10;
 
-/** The oldest version that this release supports. */
-export const PROTOCOL_VERSION_MIN = 3;
+/** The oldest version that this release supports. Lower numbers are retired, and the handshake refuses them. */
+export const PROTOCOL_VERSION_MIN = 10;
 
 /**
  * The version of the fingerprint and set tree formulas. Peers with different versions refuse to link, because every
@@ -15,7 +15,7 @@ export const PROTOCOL_VERSION_MIN = 3;
  */
 export const FINGERPRINT_VERSION = 1;
 
-/** The feature bit of a peer that answers a `documents-ask` of {@link EXPRESS_ROUND} with small differences only. */
+/** Every hello has this bit: the peer answers a `documents-ask` of {@link EXPRESS_ROUND} with small differences only. */
 export const FEATURE_EXPRESS_REPAIR = 4;
 
 /** The feature bit of a peer that wants only the names of file pieces at first, and then asks for them by name. */
@@ -24,7 +24,7 @@ export const FEATURE_PIECES_LAST = 8;
 /** The feature bit of a peer that accepts `deflated`. */
 export const FEATURE_COMPRESSION = 16;
 
-/** The feature bit of a peer that accepts `kept` and `remainder`. */
+/** Every hello has this bit: the peer accepts `kept` and `remainder`. */
 export const FEATURE_RESUMPTION = 32;
 
 /** The round number of anti-entropy messages that belong to no round. Rounds are numbered from 1. */
@@ -34,14 +34,8 @@ export const EXPRESS_ROUND = 0;
 export const FEATURE_METERING = 64;
 export const FEATURE_METERED = 128;
 
-/** The first version that compares revocations before it sends content, and answers such a comparison. */
-export const REVOCATIONS_FIRST_SINCE_VERSION = 8;
-
 /** The round number of the messages that compare revocations. */
 export const REVOCATIONS_ROUND = 0x3f_ff_ff_ff;
-
-/** The first version that knows of metered links. */
-export const METERED_SINCE_VERSION = 6;
 
 /** The feature bit of a peer whose disk goes with its process. */
 export const FEATURE_EPHEMERAL = 512;
@@ -58,17 +52,11 @@ export const FEATURE_LATE_STAGE = 1_024;
  */
 export const FEATURE_UNPROVEN = 4_096;
 
-/** The first version that knows of ephemeral peers. */
-export const EPHEMERAL_SINCE_VERSION = 8;
-
 /** Round numbers from this one belong to the hand-over of an ephemeral peer. */
 export const HAND_OVER_ROUND_MIN = 2 ** 44;
 
 /** Round numbers from this one belong to a demotion. */
 export const DEMOTION_ROUND_MIN = 2 ** 45;
-
-/** The first version that confirms a demotion in either role, and names its other writers in `lag-report`. */
-export const DEMOTION_SINCE_VERSION = 9;
 
 /** The WebSocket subprotocol that marks a connection as a link between peers. */
 export const LINK_SUBPROTOCOL = "yarrow.peer.1";

@@ -27,7 +27,7 @@ describe("message encoding", () => {
     }
   });
 
-  it("a hello carries its release after the fields of 0.1.0, and an invalid release is ignored", () => {
+  it("a hello carries its release after the required fields, and an invalid release is ignored", () => {
     const bytes = encodeMessage({ ...SAMPLES.hello, release: "0.2.0" });
     expect(toHex(bytes)).toBe(`${GOLDEN.hello}05302e322e30`);
     expect(decodeMessage(bytes)).toEqual({ ...SAMPLES.hello, release: "0.2.0" });

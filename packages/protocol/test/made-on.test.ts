@@ -5,7 +5,7 @@ import { SAMPLES } from "./samples.ts";
 const { broadcast } = SAMPLES;
 const madeOn = "ab".repeat(16);
 
-it("[CNF33] the fingerprint of a broadcast follows the bytes that earlier versions read", () => {
+it("[CNF33] the fingerprint of a broadcast follows the required fields", () => {
   const encoded = encodeMessage({ ...broadcast, madeOn });
   expect(toHex(encoded)).toBe(`${toHex(encodeMessage(broadcast))}08${madeOn}`);
   expect(decodeMessage(encoded)).toEqual({ ...broadcast, madeOn });

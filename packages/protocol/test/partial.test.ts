@@ -28,7 +28,7 @@ it.each([
   ["stream-ask", { mayPostpone: true }, "06"],
   ["documents", { postponed: [{ name: "a", bytes: 300 }] }, "06010161ac02"],
   ["stream", { postponed: [{ name: "a", bytes: 300 }] }, "06010161ac02"],
-] as const)("postponement only appends to %s, so earlier releases ignore it", (type, field, hex) => {
+] as const)("postponement only appends to %s", (type, field, hex) => {
   const message = { ...SAMPLES[type], ...field };
   expect(toHex(encodeMessage(message))).toBe(toHex(encodeMessage(SAMPLES[type])) + hex);
   expect(decodeMessage(encodeMessage(message))).toEqual(message);

@@ -8,7 +8,7 @@ const { root } = SAMPLES.digest;
 it.each([
   ["digest", ""],
   ["beat", toHex(root)],
-])("[CNF35] the search marks of a %s follow the bytes that earlier versions read", (type, rootHex) => {
+])("[CNF35] the search marks of a %s follow the required fields", (type, rootHex) => {
   const writer = "ab".repeat(16);
   const message = { ...SAMPLES[type], progress: { position: 9, conflicts: 7, authors: 0, awaited: [writer], root } };
   const encoded = encodeMessage(message);

@@ -7,15 +7,6 @@ import { GOLDEN } from "./golden.ts";
 
 /** Of each version the first 8 bytes of SHA-256 over the golden bytes in the order of their type codes. */
 const WIRE_FORMATS: { readonly [version: number]: string } = {
-  3: "e8b00543e30b6b4c",
-  4: "d9593df7311597c0",
-  5: "7797d156519a1068",
-  6: "9596ef40787e271a",
-  7: "0f77864f8b57756d",
-  8: "fd7e119d6b7df2d3",
-  // It adds only an optional field, whose bytes other-writers.test.ts pins.
-  9: "fd7e119d6b7df2d3",
-  // The same, with search-progress.test.ts.
   10: "fd7e119d6b7df2d3",
 };
 

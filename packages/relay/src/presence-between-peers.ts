@@ -1,8 +1,7 @@
 /**
- * Fragmentation of large awareness states between peers. A `presence` message limits each state to 4 KiB, and earlier
- * releases reject larger ones, but whiteboard applications often exceed that. A large state is therefore sent as the
- * client's last small ("brief") state, followed by pieces with the same client id and clock. Pieces are not valid JSON,
- * so earlier releases forward them and show only the brief state.
+ * Fragmentation of large awareness states between peers. A `presence` message limits each state to 4 KiB, but
+ * whiteboard applications often exceed that. A large state is therefore sent as the client's last small ("brief")
+ * state, followed by pieces with the same client id and clock. Pieces are not valid JSON, unlike any state.
  */
 import { PRESENCE_STATES_MAX, PRESENCE_STATE_BYTES_MAX } from "@yarrow/protocol";
 import type { PresenceState } from "@yarrow/protocol";
@@ -19,7 +18,7 @@ const BYTES_PER_UNIT_MAX = 3;
 const PIECE_LENGTH = Math.floor((PRESENCE_STATE_BYTES_MAX - PIECE.length) / BYTES_PER_UNIT_MAX);
 /** Approximate limit of the text in one message. */
 const MESSAGE_LENGTH = 256 * 1024;
-/** The deepest nesting that earlier releases accept in a state. */
+/** The deepest nesting of a state that is sent whole. */
 const BRIEF_DEPTH_MAX = 16;
 
 export interface RelayedState extends PresenceState {
@@ -27,7 +26,7 @@ export interface RelayedState extends PresenceState {
   readonly brief: string;
 }
 
-/** Whether every release accepts the state unchanged. */
+/** Whether the state can be sent whole. */
 export function isBrief(state: string): boolean {
   if (state.length > PRESENCE_STATE_BYTES_MAX || !state.trimStart().startsWith("{")) return false;
   const bytes = state.length * BYTES_PER_UNIT_MAX <= PRESENCE_STATE_BYTES_MAX ? 0 : string.encodeUtf8(state).length;

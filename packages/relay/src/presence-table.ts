@@ -39,7 +39,7 @@ interface Entry {
   clock: number;
   /** JSON text; "null" if the client was removed and only its clock is remembered. */
   state: string;
-  /** The latest state that every release accepts. Usually equal to `state`. */
+  /** The latest state that can be sent whole. Usually equal to `state`. */
   brief: string;
   /** The client's latest state exceeded a limit, so `state` is an earlier one. */
   isOutdated: boolean;

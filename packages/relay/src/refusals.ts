@@ -13,8 +13,8 @@
  * 2. A session is asked again only if the result may differ: it has edited, or the document or its rights have changed.
  * 3. Yarrow's client hears only of refusals of its whole state, and has one question at a time. It thus knows which of
  *    its edits a refusal covers.
- * 4. Earlier releases of that client hear nothing. They would take a denial for read-only access, and give up the
- *    edits of a document when the application closes it.
+ * 4. If that client has not asked for Yarrow's own message, it hears nothing. It would take a denial for read-only
+ *    access, and give up the edits of a document when the application closes it.
  */
 import type { Attachments } from "./attachments.ts";
 import { CLOSE_OVERLOADED } from "./close-code.ts";

@@ -3,8 +3,7 @@
  *
  * They travel inside `presence` messages, which already have the right properties: they are routed towards peers that
  * have the document open, deduplicated, never stored, and dropped on a congested link. The text is split into entries
- * that are not valid JSON. Earlier releases forward such entries and show them to no client, so the protocol version
- * is unchanged and a message can cross an old peer.
+ * that are not valid JSON. No client therefore takes one for an awareness state.
  */
 import type { PresenceState } from "@yarrow/protocol";
 import { splitIntoPieces } from "./presence-between-peers.ts";

@@ -1,4 +1,4 @@
-/** How states larger than what earlier releases take travel between peers. */
+/** How states that are too large for one entry travel between peers. */
 import { PRESENCE_STATES_MAX, PRESENCE_STATE_BYTES_MAX, decodeMessage, encodeMessage } from "@yarrow/protocol";
 import type { PresenceState, ProcessId } from "@yarrow/protocol";
 import { describe, expect, it } from "vitest";
@@ -38,7 +38,7 @@ describe("a large state between peers", () => {
     ["of characters of three bytes", "字".repeat(20_000)],
     ["of characters of two units", `a${"😀".repeat(15_000)}`],
     ["that is an array", undefined],
-  ])("%s arrives whole, and earlier releases get the last state that fitted", (_what, text) => {
+  ])("%s arrives whole, behind the last state that fitted", (_what, text) => {
     const state = text === undefined ? "[1,2]" : JSON.stringify({ text });
     const before = { clientId: 1, clock: 9, state: '{"name":"Ada"}', brief: '{"name":"Ada"}' };
     const large = { clientId: 2, clock: 5, state, brief: '{"name":"Bob"}' };

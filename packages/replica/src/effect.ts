@@ -5,6 +5,7 @@
 import type { Incarnation, PeerId, ProcessId, Role, YarrowErrorCode, ClusterId } from "@yarrow/protocol";
 import type { DocumentSize } from "./catalog/entry.ts";
 import type { LinkId, RequestId, SubscriberId, WorkId } from "./event.ts";
+import type { OutdatedPeer } from "./links/outdated-peers.ts";
 import type { Work } from "./work/work.ts";
 
 export type Effect =
@@ -489,6 +490,8 @@ export type Fact =
       readonly stalled: readonly PeerId[];
       /** If every configured address refuses this peer: each address with its reason. */
       readonly refusals: readonly string[];
+      /** Peers that would be admitted, but support only retired protocol versions. */
+      readonly outdated: readonly OutdatedPeer[];
     }
   /** Faults of a writer that an operator must repair. They hold until the next such fact. */
   | {

@@ -10,7 +10,7 @@ import type { LogLine } from "../base/monitoring/log.ts";
 import type { Problems } from "../base/monitoring/problems.ts";
 import { listSome } from "./link-advice.ts";
 
-const REMEDY = "upgrade both peers, give both --trust, and link to a peer's own port or to a wss:// address";
+const REMEDY = "give both peers --trust, and link to a peer's own port or to a wss:// address";
 
 export interface PlainLinksParts {
   readonly problems: Problems;

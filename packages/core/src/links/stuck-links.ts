@@ -5,17 +5,20 @@ import type { Problems } from "../base/monitoring/problems.ts";
 import { listSome } from "./link-advice.ts";
 
 const REMEDY = "run yarrow verify, and check the version, the disk and the log of both peers";
-const STALL_REMEDY = "check how long connections last on that line, and upgrade both peers";
+const UPGRADE_REMEDY = "upgrade it to 0.15.0 first, or directly to this peer's release, which keeps its edits";
+const STALL_REMEDY = "check how long connections last on that line";
 const ROLE_REMEDY = "list it as a writer in every trust list, or run yarrow promote with the owner's key, or demote it";
 const ONE_SPACE = "with --space if only one space is affected";
 const AHEAD_REMEDY = "to recover them, run yarrow promote, yarrow wait --equal and yarrow demote on that follower";
+
+type LinkHealth = Omit<Extract<Fact, { kind: "link-health" }>, "kind">;
 
 export class StuckLinks {
   readonly #problems: Problems;
   readonly #label: (peerId: PeerId) => string;
   /** The other peer's label, by link. */
   readonly #stuck = new Map<LinkId, string>();
-  #health: Omit<Extract<Fact, { kind: "link-health" }>, "kind"> = { stalled: [], refusals: [] };
+  #health: LinkHealth = { stalled: [], refusals: [], outdated: [] };
   #roleFaults: Omit<Extract<Fact, { kind: "role-faults" }>, "kind"> = { refusedBy: [], ahead: [] };
 
   constructor(problems: Problems, label: (peerId: PeerId) => string = String) {
@@ -39,9 +42,17 @@ export class StuckLinks {
     return listSome(peers.map((peerId) => this.#label(peerId)));
   }
 
+  #describeOutdated({ peerId, release, url }: LinkHealth["outdated"][number]): string {
+    return [this.#label(peerId), url && `at ${url}`, release && `(Yarrow ${release})`].filter(Boolean).join(" ");
+  }
+
   *#describe(): Generator<string> {
-    const { stalled, refusals } = this.#health;
+    const { stalled, refusals, outdated } = this.#health;
     const { refusedBy, ahead } = this.#roleFaults;
+    if (outdated.length > 0) {
+      const peers = listSome(outdated.map((peer) => this.#describeOutdated(peer)));
+      yield `peer ${peers} is too old to link with this one; ${UPGRADE_REMEDY}`;
+    }
     if (refusedBy.length > 0)
       yield `peer ${this.#list(refusedBy)} refuses this writer, which it admits only as a follower; ${ROLE_REMEDY} (${ONE_SPACE})`;
     if (ahead.length > 0)

@@ -55,7 +55,7 @@ export function recordKeysInUse(folder: string, keys: readonly string[]): void {
   if (withdrawn.join() !== readWithdrawn(folder)?.join()) writeWithdrawn(folder, withdrawn);
 }
 
-/** Adds a checksum to an earlier release's file. Call it before `members` gets one. */
+/** Adds a checksum to a file that has none. Call it before `members` gets one. */
 export function upgradeWithdrawn(folder: string): void {
   const file = path.join(folder, WITHDRAWN_FILE);
   if (!fs.existsSync(file) || checkLines(readLines(file))?.checked !== undefined) return;

@@ -1,6 +1,6 @@
 /**
  * A checksum for the lines of a file that decides about access. It precedes them, so that it also reveals a lost end.
- * Releases before 0.7.0 write none, and skip it.
+ * A stored file may have none.
  */
 import zlib from "node:zlib";
 

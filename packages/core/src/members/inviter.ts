@@ -25,7 +25,7 @@ export function addressesToDial(
 
 /**
  * Stores the invitation's address as a discovered one, unless the inviting peer is known, expelled or was forgotten by
- * command. Releases before 0.4.0 dropped absent peers after three days, so this may be the only way to another site.
+ * command. The stored addresses may lack a peer that was absent for days, so this may be the only way to another site.
  */
 export function rememberInviter(members: Members, store: Store, now: number): void {
   const url = normalPeerAddress(members.inviter ?? "");
@@ -46,7 +46,7 @@ function storedAddresses(store: Pick<Store, "listAddresses">): string[] {
   return store.listAddresses().flatMap(({ urls }) => urls.flatMap((url) => normalPeerAddress(url) ?? []));
 }
 
-/** Describes the problem of a peer that joined before 0.2.0, whose folder lacks the invitation's address. */
+/** Describes the problem of an invited peer whose folder lacks the invitation's address. */
 export function missingAddress({ peers, discovery }: DialSettings, members: Members): string | undefined {
   if (discovery || peers.length > 0 || members.inviter !== undefined || !members.wasInvited) return undefined;
   return "discovery is off and no address is configured; start this peer with --peer (option peers)";

@@ -28,7 +28,7 @@ export interface MemberAdminParts {
   readonly peerNames: PeerNames;
   /** Set if the peer uses a list of trusted keys instead of membership. */
   readonly trust: TrustedKeys | undefined;
-  /** Makes older releases, which ignore membership, refuse the data folder. */
+  /** Marks the database as access-controlled, in its schema version. */
   readonly markFolder: () => void;
   readonly clusterId: () => ClusterId | undefined;
   readonly submit: (event: Event) => void;

@@ -4,8 +4,8 @@
  * is accepted), the token signing keys and the inviter's address.
  *
  * Damage stops the peer, because a lost line may be an expulsion, a used invitation or a key that requires
- * authentication. The first line has its own checksum, and the second has that of all others except the address. Earlier
- * releases accept no other first line, so a file that is cut exactly after it looks like their list without members. A
+ * authentication. The first line has its own checksum, and the second has that of all others except the address. The
+ * second may be missing, so a file that is cut exactly after the first line looks like a list without members. A
  * second, empty file tells the two apart.
  */
 import fs from "node:fs";
@@ -43,7 +43,7 @@ export interface Kept {
 }
 
 export interface MemberFile extends Kept {
-  /** False for the file of a release before 0.7.0. */
+  /** False for a file without the second checksum. */
   readonly isChecked: boolean;
   /** The lines that were skipped, none of which decides about access. */
   readonly damaged: number;

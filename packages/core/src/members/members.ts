@@ -83,7 +83,7 @@ export class Members implements KnownStatements {
     return shown?.permission.role ?? this.roleOf(this.publicKey);
   }
 
-  /** The address in this peer's own invitation. Releases before 0.2.0 did not store it. */
+  /** The address in this peer's own invitation. A stored list may lack it. */
   get inviter(): string | undefined {
     return this.#inviter;
   }

@@ -40,7 +40,7 @@ export class PeerNames {
     this.#names = new Map(row.read().filter(([, name]) => isPeerName(name)));
   }
 
-  /** Undefined if the peer has never told its name, as releases before 0.4.0 do not. */
+  /** Undefined if the peer has never told its name. */
   readonly of = (peerId: PeerId | undefined): string | undefined =>
     peerId && (this.#names.get(peerId) ?? this.#ephemeral.get(peerId));
 

@@ -1,5 +1,5 @@
 /** Three peers without links between them. The test carries each document, over a real link of its own. */
-import { PROTOCOL_VERSION, isAlive, toHex } from "@yarrow/protocol";
+import { isAlive, toHex } from "@yarrow/protocol";
 import { compactUpdates } from "@yarrow/replica";
 import { vi } from "vitest";
 import * as Y from "yjs";
@@ -54,7 +54,7 @@ export class Courier extends Sites {
     if (states.length === 0) return;
     const link = await RawClient.link(site.peer.url);
     const processId = String(++this.#sequence).padStart(16, "0");
-    link.say(helloOf(site.peer.status().clusterId, { protocolMax: PROTOCOL_VERSION, processId }));
+    link.say(helloOf(site.peer.status().clusterId, { processId }));
     const heard = (wanted) =>
       waitUntil(
         `${site.label} says ${wanted}`,

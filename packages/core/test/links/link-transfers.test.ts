@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { deflateRawSync } from "node:zlib";
-import { encodeMessage, FEATURE_COMPRESSION, FEATURE_RESUMPTION } from "@yarrow/protocol";
+import { encodeMessage, FEATURE_COMPRESSION } from "@yarrow/protocol";
 import type { Message } from "@yarrow/protocol";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
@@ -25,7 +25,7 @@ const isStored = (peer: Peer) => peer.status().documents.alive > 0;
 
 async function linkTo(peer: Peer, changes = {}): Promise<RawClient> {
   const link = await RawClient.link(peer.url!);
-  link.say(helloOf(peer.status().clusterId, { features: FEATURE_COMPRESSION | FEATURE_RESUMPTION, ...changes }));
+  link.say(helloOf(peer.status().clusterId, { features: FEATURE_COMPRESSION, ...changes }));
   await heard(link, "digest");
   return link;
 }

@@ -43,11 +43,11 @@ it("[NAME1] every space links under the name of its process", async () => {
 it.each([
   ["an admitted peer", true, {}],
   ["a peer of another cluster", false, { clusterId: "f".repeat(32) }],
-  ["a peer of protocol version 4", false, { protocolMax: 4 }],
+  ["a peer that is too old", false, { protocolMin: 3, protocolMax: 9 }],
 ])("[NAME2] %s is told the name: %s", async (_, isTold, changes) => {
   const peer = await startPeer({ cluster: "fleet", name: "harbour" });
   const link = await RawClient.link(peer.url);
-  link.say(helloOf(peer.status().clusterId, { protocolMax: 5, ...changes }), { type: "ping", sequence: 1 });
+  link.say(helloOf(peer.status().clusterId, changes), { type: "ping", sequence: 1 });
   await until(() => link.messages.some(({ type }) => type === "pong" || type === "refuse"));
   expect(Buffer.concat(link.received).includes("harbour")).toBe(isTold);
 });
@@ -59,7 +59,7 @@ it.each([
   const peer = await startPeer({ cluster: "fleet" });
   const link = await RawClient.link(peer.url);
   const told = names.map((name) => ({ type: "name", name }));
-  link.say(helloOf(peer.status().clusterId, { protocolMax: 5 }), ...told, { type: "ping", sequence: 1 });
+  link.say(helloOf(peer.status().clusterId), ...told, { type: "ping", sequence: 1 });
   await until(() => link.messages.some(({ type }) => type === "pong"));
   expect(linkNames(peer)).toEqual([shown]);
 });

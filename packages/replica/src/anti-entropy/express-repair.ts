@@ -8,7 +8,7 @@
  * rounds still guarantee convergence.
  */
 import type { Documents, DocumentSummary } from "@yarrow/protocol";
-import { EXPRESS_ROUND, FEATURE_EXPRESS_REPAIR } from "@yarrow/protocol";
+import { EXPRESS_ROUND } from "@yarrow/protocol";
 import type { Catalog } from "../catalog/catalog.ts";
 import type { Encoder } from "../catalog/encoder.ts";
 import type { ReplicaConfig } from "../config.ts";
@@ -56,8 +56,6 @@ export class ExpressRepair {
   }
 
   linkOpened(link: Link, now: number): void {
-    // Earlier releases would answer with differences of any size.
-    if (!link.offers(FEATURE_EXPRESS_REPAIR)) return;
     this.#links.set(link, {
       wanted: new Set(),
       wantsOpen: true,

@@ -216,7 +216,7 @@ export class Responder {
 
   /**
    * Sends differences of any size. A merge can grow a document beyond what one message may hold. Such a difference goes
-   * ahead in parts that belong to no round, which every release applies. The message follows in the same lane, so the
+   * ahead in parts that belong to no round. The message follows in the same lane, so the
    * other side has the whole document when its round moves on.
    */
   send(link: Link, message: Documents | Stream, remainders: readonly Remainder[]): void {

@@ -22,7 +22,7 @@ import type {
   PeerId,
   Remainder,
 } from "@yarrow/protocol";
-import { decodePartial, equalBytes, FEATURE_RESUMPTION, KEPT_UPDATES_MAX, YarrowError } from "@yarrow/protocol";
+import { decodePartial, equalBytes, KEPT_UPDATES_MAX, YarrowError } from "@yarrow/protocol";
 import type { Link } from "../links/link.ts";
 import type { Store } from "../store.ts";
 import type { CachedUpdate } from "./update-cache.ts";
@@ -49,7 +49,7 @@ export class Resumption {
 
   linkOpened(link: Link): void {
     this.#open.set(link.peerId!, link);
-    if (!link.offers(FEATURE_RESUMPTION) || !link.feedsUs) return;
+    if (!link.feedsUs) return;
     const updates = this.#received.of(link.peerId!).map((update) => describe(update, this.#received.bytesOf(update)));
     this.#ours.set(link, updates);
     if (updates.length > 0) link.send({ type: "kept", updates });
@@ -65,7 +65,7 @@ export class Resumption {
 
   /** Keeps the beginning of the update that a link was receiving when it ended. */
   keep(link: Link, update: PartialUpdate, now: number): void {
-    if (!this.#isResumable(link, update)) return;
+    if (!this.#isResumable(update)) return;
     const peerId = link.peerId!;
     const { name, incarnation, total, source } = update;
     const earlier = this.#received.of(peerId).find((one) => one.name === name);
@@ -95,7 +95,7 @@ export class Resumption {
   retain(link: Link, now: number): void {
     const { peerId } = link.announced!;
     for (const update of link.outgoing.unfinished.flatMap(decodePartial)) {
-      if (update.source === "remainder" || !this.#isResumable(link, update)) continue;
+      if (update.source === "remainder" || !this.#isResumable(update)) continue;
       const { name, incarnation, total, bytes } = update;
       this.#sent.add({ peerId, name, incarnation, total, arrived: 0, activeAt: now }, bytes, now);
     }
@@ -135,7 +135,7 @@ export class Resumption {
       const current = { name, incarnation, total: update.length };
       if (!isSame(current, kept) || !beginsWith(update, kept)) return undefined;
       whole = update;
-      if (this.#isResumable(link, { ...current, bytes: update }))
+      if (this.#isResumable({ ...current, bytes: update }))
         this.#sent.add({ ...current, peerId, arrived: kept.length, activeAt: now }, update, now);
     }
     return { type: "remainder", name, incarnation, fence, offset: kept.length, bytes: whole.subarray(kept.length) };
@@ -152,8 +152,8 @@ export class Resumption {
     this.#sent.deleteBefore(name, incarnation);
   }
 
-  #isResumable(link: Link, { name, incarnation, total, bytes }: Identity & { readonly bytes: Uint8Array }): boolean {
-    if (!link.offers(FEATURE_RESUMPTION) || total < RESUMED_BYTES_MIN || bytes.length === 0) return false;
+  #isResumable({ name, incarnation, total, bytes }: Identity & { readonly bytes: Uint8Array }): boolean {
+    if (total < RESUMED_BYTES_MIN || bytes.length === 0) return false;
     return incarnation >= (this.#store.readDocument(name)?.incarnation ?? 0);
   }
 

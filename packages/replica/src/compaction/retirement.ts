@@ -111,8 +111,8 @@ export class Retirement {
   }
 
   /**
-   * Applies rule 4 to documents whose rows expired under a release before 0.4.0, which no sweep visits again. Returns
-   * true if it deleted a base.
+   * Applies rule 4 to documents whose rows have expired while their base was kept, which no sweep visits again.
+   * Returns true if it deleted a base.
    */
   dropRedundantBases(rows: readonly DocumentRow[]): boolean {
     const { store, attempt } = this.#parts;

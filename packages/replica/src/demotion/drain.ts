@@ -6,12 +6,9 @@
  * 2. Each document is noted once, so later changes add no work.
  * 3. Only an answer shows progress. Bytes in transit extend the wait for a few answers after that, because a peer with a
  *    full disk accepts the same bytes again and again.
- * 4. A peer of an earlier release that cannot confirm still gets the data. It fetches the documents with its own rounds,
- *    and the descent is repeated until none differs.
- * 5. A follower gets this peer's final search marks before it is asked to confirm.
+ * 4. A follower gets this peer's final search marks before it is asked to confirm.
  */
 import type { Custody, Documents, Nodes, PendingUpdate } from "@yarrow/protocol";
-import { DEMOTION_SINCE_VERSION, EPHEMERAL_SINCE_VERSION } from "@yarrow/protocol";
 import { readPending, REFUSALS } from "../departure/attempt.ts";
 import type { AttemptParts } from "../departure/attempt.ts";
 import { describeNames } from "../departure/describe-names.ts";
@@ -58,10 +55,9 @@ export class Drain {
   readonly #parts: DrainParts;
   readonly #nextRound: () => number;
   readonly #transfer: Transfer;
-  readonly #canConfirm: boolean;
   /** The pending updates from the start that the other peer has not taken yet, in batches. */
   readonly #pending: PendingUpdate[][];
-  #differences: OwnDifferences;
+  readonly #differences: OwnDifferences;
   #phase: Phase;
   /** Why this drain cannot end in a confirmation. */
   #flaw: string | undefined;
@@ -70,9 +66,6 @@ export class Drain {
   readonly #searchesUntil: number;
   #activeAt: number;
   #fruitless = 0;
-  /** Invariant 4: the differing documents of the current descent, and the fewest of any complete one. */
-  #differing = 0;
-  #fewestDiffering = Number.POSITIVE_INFINITY;
 
   constructor(parts: DrainParts, link: Link, nextRound: () => number, now: number) {
     this.link = link;
@@ -83,11 +76,8 @@ export class Drain {
     this.#phase = { kind: "pausing", until: now };
     this.#activeAt = now;
     this.#searchesUntil = now + parts.config.roleDrainMs;
-    const { role, protocolMax } = link.hello!;
-    const knowsCustody = protocolMax >= EPHEMERAL_SINCE_VERSION;
-    this.#canConfirm = protocolMax >= DEMOTION_SINCE_VERSION || (knowsCustody && role === "writer");
     this.#pending = readPending(parts.store);
-    if (this.#pending.length > 0 && !(knowsCustody && link.takesOurs)) {
+    if (this.#pending.length > 0 && !link.takesOurs) {
       const names = new Set(this.#pending.flat().map(({ name }) => name));
       this.#flaw = `cannot confirm the pending updates of ${describeNames([...names])}`;
       this.#pending = [];
@@ -156,13 +146,6 @@ export class Drain {
     if (summaries.length > 0) return this.#ask({ type: "documents-ask", round, summaries, keys: [] }, now);
     const question = this.#differences.question(config.nodesPerAskMax);
     if (question !== undefined) return this.#ask({ type: "nodes-ask", round, ...question }, now);
-    if (this.#differing > 0) return this.#descendAgain(now);
-    if (!this.#canConfirm && this.#pending.length === 0) {
-      const { release = "0.1.0" } = this.link.announced!;
-      return this.#end(
-        `has the documents, but runs Yarrow ${release}, which cannot confirm a demotion until it is upgraded`,
-      );
-    }
     if (this.link.beatsOut && now < this.#searchesUntil && searches.isSearching) {
       this.#phase = { kind: "pausing", until: now + SEARCHES_POLL_MS };
       return this.#noteActivity(now);
@@ -177,10 +160,6 @@ export class Drain {
     for (let count = 0; count < KEYS_PER_STEP_MAX; count++) {
       const key = this.#transfer.isFull ? undefined : this.#differences.next();
       if (key === undefined) return true;
-      if (!this.#canConfirm) {
-        this.#differing++;
-        continue;
-      }
       const name = this.#parts.store.readDocumentByKey(key)?.name;
       if (name === undefined) this.#flaw = "may lack a document whose record is damaged here";
       else if (!this.#transfer.add(name, now)) this.#flaw = `differs in ${describeNames([name])}, which is quarantined`;
@@ -188,25 +167,15 @@ export class Drain {
     return false;
   }
 
-  #descendAgain(now: number): void {
-    this.#noteAnswer(this.#differing < this.#fewestDiffering, now);
-    this.#refusal = `differs in ${this.#differing} of the documents`;
-    this.#fewestDiffering = Math.min(this.#fewestDiffering, this.#differing);
-    this.#differing = 0;
-    this.#differences = new OwnDifferences(this.#parts.tree);
-    this.#pause(now);
-  }
-
   #takeCustody(answer: Custody["answer"], now: number): void {
-    // A follower of an earlier release keeps the pending updates, but always declines.
-    if (answer !== "taken" && this.#canConfirm) {
+    if (answer !== "taken") {
       this.#refusal = answer === "leaving" ? "is shutting down or being demoted" : REFUSALS[answer];
       this.#noteAnswer(false, now);
       return this.#pause(now);
     }
     this.#noteAnswer(true, now);
     this.#pending.shift();
-    if (this.#pending.length === 0 && this.#canConfirm) this.#end(this.#flaw);
+    if (this.#pending.length === 0) this.#end(this.#flaw);
     else this.#advance(now);
   }
 

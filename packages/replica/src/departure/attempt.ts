@@ -6,15 +6,13 @@
  * Invariants
  * 1. One request is outstanding at a time, and only the answer with its number counts.
  * 2. Only an answer to a request after the comparison confirms. The first one merely saves sending to the wrong peer.
- * 3. A writer of an earlier release is asked neither. It cannot be ephemeral, and its hello says whether it is synced.
  */
 import type { Custody, Documents, Nodes, PendingUpdate } from "@yarrow/protocol";
-import { BATCH_BYTES, BATCH_DOCUMENTS_MAX, EPHEMERAL_SINCE_VERSION } from "@yarrow/protocol";
+import { BATCH_BYTES, BATCH_DOCUMENTS_MAX } from "@yarrow/protocol";
 import type { ReplicaConfig } from "../config.ts";
 import type { Credentials } from "../links/credentials.ts";
 import type { Link } from "../links/link.ts";
 import type { Links } from "../links/links.ts";
-import type { Filling } from "../phase/filling.ts";
 import type { SetTree } from "../set-tree/set-tree.ts";
 import type { Store } from "../store.ts";
 import { describeNames } from "./describe-names.ts";
@@ -26,8 +24,6 @@ import type { TransferParts } from "./transfer.ts";
 const PAUSE_MS = 100;
 /** A congested peer drops answers, so a request is repeated after this time. It doubles, in case the line is slow. */
 const ANSWER_MS = 2_000;
-/** How long the stage in the hello of an earlier release counts as current. */
-const HELLO_MS = 2_000;
 
 export const REFUSALS = {
   joining: "has not completed its initial sync",
@@ -39,7 +35,6 @@ export interface AttemptParts extends TransferParts {
   readonly config: ReplicaConfig;
   readonly store: Store;
   readonly tree: SetTree;
-  readonly filling: Filling;
   readonly links: Links;
   readonly credentials?: Credentials | undefined;
 }
@@ -85,7 +80,7 @@ export class Attempt {
     this.phase = "comparing";
     this.#differences = new OwnDifferences(this.#parts.tree);
     this.#pending = readPending(this.#parts.store);
-    const cannotSend = this.#pending.length > 0 && (this.#isEarlierRelease || !this.link.takesOurs);
+    const cannotSend = this.#pending.length > 0 && !this.link.takesOurs;
     const names = [...new Set(this.#pending.flat().map(({ name }) => name))];
     this.#flaw = cannotSend ? `cannot confirm the pending updates of ${describeNames(names)}` : undefined;
     this.#ask(now);
@@ -119,10 +114,6 @@ export class Attempt {
     return this.#round === undefined ? this.#dueAt : Math.max(this.#dueAt, this.link.pieceAt + this.#answerMs);
   }
 
-  get #isEarlierRelease(): boolean {
-    return this.link.announced!.protocolMax < EPHEMERAL_SINCE_VERSION;
-  }
-
   #ask(now: number): void {
     this.#round = undefined;
     this.#dueAt = Number.POSITIVE_INFINITY;
@@ -139,14 +130,11 @@ export class Attempt {
   }
 
   #gather(now: number): void {
-    // An earlier release does not tell a follower what it lacks, so only equal digests prove anything.
-    const canAsk = this.link.takesOurs || !this.#isEarlierRelease;
     while (!this.#transfer.isFull) {
       const key = this.#differences.next();
       if (key === undefined) return;
       const name = this.#parts.store.readDocumentByKey(key)?.name;
       if (name === undefined) this.#flaw = "may lack a document whose record is damaged here";
-      else if (!canAsk) this.#flaw = `differs in ${describeNames([name])}, and takes nothing from a follower`;
       else if (!this.#transfer.add(name, now)) this.#flaw = `differs in ${describeNames([name])}, which is quarantined`;
     }
   }
@@ -159,20 +147,8 @@ export class Attempt {
   }
 
   #askCustody(now: number): void {
-    const { credentials } = this.#parts;
-    if (this.#isEarlierRelease) return this.#readHello(now);
-    const statements = credentials?.statements?.digest() ?? new Uint8Array();
+    const statements = this.#parts.credentials?.statements?.digest() ?? new Uint8Array();
     this.link.send({ type: "custody-ask", round: this.#begin(now), statements, pending: this.#pending[0] ?? [] });
-  }
-
-  /** An earlier release does not tell a synced peer that its own sync has ended. Only a new handshake shows that. */
-  #readHello(now: number): void {
-    const { filling, links } = this.#parts;
-    if (filling.isCompleteAt(this.link)) return this.#takeCustody("taken", now);
-    this.#takeCustody("joining", now);
-    // No role changes, but this code makes the side that has dialled try again at once.
-    if (now - this.link.openSince >= HELLO_MS)
-      links.refuse(this.link, "YARROW_ROLE_CHANGED", "this peer is leaving, and needs a new handshake", now);
   }
 
   #takeCustody(answer: Custody["answer"], now: number): void {

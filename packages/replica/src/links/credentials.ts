@@ -82,7 +82,7 @@ export function proofStatement(sender: Hello, receiver: Hello): Uint8Array {
   return encoding.toUint8Array(encoder);
 }
 
-/** Every release ends this refusal with these words, and has no other way to tell it from that of an unknown key. */
+/** These last words are part of the protocol: nothing else tells this refusal from that of an unknown key. */
 const NOT_A_WRITER = "is admitted as a follower, not as a writer";
 
 /** Whether another peer has refused this one only because it claims to be a writer. */

@@ -26,7 +26,7 @@ export function judgeHello(mine: Identity, theirs: Hello): Verdict {
       "YARROW_PROTOCOL_UNSUPPORTED",
       `peer ${theirs.peerId} supports protocol versions ${theirs.protocolMin} to ${theirs.protocolMax}, ` +
         `and the rejecting peer supports ${PROTOCOL_VERSION_MIN} to ${PROTOCOL_VERSION}; upgrade the ` +
-        (theirs.protocolMax < PROTOCOL_VERSION_MIN ? "former" : "latter"),
+        (isOutdated(theirs) ? "former" : "latter"),
     );
   }
   if (theirs.fingerprintVersion !== FINGERPRINT_VERSION) {
@@ -36,6 +36,11 @@ export function judgeHello(mine: Identity, theirs: Hello): Verdict {
     );
   }
   return judgeCluster(mine.clusterId, theirs.clusterId, protocol);
+}
+
+/** Whether the sender supports only retired protocol versions. */
+export function isOutdated({ protocolMax }: Hello): boolean {
+  return protocolMax < PROTOCOL_VERSION_MIN;
 }
 
 function judgeCluster(mine: ClusterId | undefined, theirs: ClusterId | undefined, protocol: number): Verdict {

@@ -19,8 +19,6 @@ import type { Links } from "./links.ts";
 import { LINKS_PAUSED } from "./pauses.ts";
 
 const NONE = new Uint8Array();
-/** The first protocol version with the `name` message. */
-const NAMED_SINCE_VERSION = 5;
 const JOINED_ALREADY = "these two peers are already linked";
 
 export class Handshaker {
@@ -43,7 +41,7 @@ export class Handshaker {
     if (link.state.kind !== "handshaker")
       return this.#links.refuse(link, "YARROW_FRAME_INVALID", "unexpected second hello", now);
     const hello = { ...said, addresses: said.addresses.flatMap((address) => normalPeerAddress(address) ?? []) };
-    this.#options.greeted?.(link, hello);
+    this.#options.greeted?.(link, hello, now);
     const verdict = judgeHello({ processId, clusterId: clusterId() }, hello);
     const isKnown =
       hello.processId === processId || this.#links.open().some((one) => one.processId === hello.processId);
@@ -58,7 +56,7 @@ export class Handshaker {
     }
     const { until } = link.state;
     if (credentials !== undefined && hello.nonce.length > 0) {
-      this.#links.statements.show(link, hello);
+      this.#links.statements.show(link);
       link.send({ type: "proof", signature: credentials.sign(proofStatement(link.sentHello!, hello)) });
     }
     if (!asks(credentials) && link.expectedKeys === undefined) return this.#proceed(link, hello, now);
@@ -152,7 +150,7 @@ export class Handshaker {
     if (link.dialled !== undefined) directory.linked(link.dialled, hello.peerId, hello.processId, now);
     link.outgoing.limit(this.#links.rateLimits.of(link.names), now);
     if (!link.weDialled) link.send({ type: "neighbour", revocations: this.#options.revocationsSum() });
-    if (peerName !== undefined && hello.protocolMax >= NAMED_SINCE_VERSION) link.send({ type: "name", name: peerName });
+    if (peerName !== undefined) link.send({ type: "name", name: peerName });
     link.announced = hello;
     // On either side, one round trip has passed since the WebSocket opened.
     link.line.sample(link.lag.stopwatchMs(now));

@@ -1,13 +1,16 @@
 /**
- * Finds two faults that no single connection shows: a link that keeps coming up without achieving anything, and a peer
- * that all its configured peers refuse. It only reports them, and affects no decisions.
+ * Finds three faults that no single connection shows: a link that keeps coming up without achieving anything, a peer
+ * that all its configured peers refuse, and peers that are too old to link. It only reports them, and affects no
+ * decisions.
  */
-import type { PeerId } from "@yarrow/protocol";
+import type { Hello, PeerId } from "@yarrow/protocol";
 import type { Effect } from "../effect.ts";
 import type { Directory, Target } from "../membership/directory.ts";
 import { isRefusal } from "../membership/directory.ts";
 import type { Link } from "./link.ts";
 import type { Links } from "./links.ts";
+import { OutdatedPeers } from "./outdated-peers.ts";
+import type { OutdatedPeersParts } from "./outdated-peers.ts";
 
 /** A link is reported when its connections have achieved nothing for this long. After as long without one, it is just down. */
 const STALLED_MS = 10 * 60_000;
@@ -26,7 +29,7 @@ interface Stall {
   readonly sequence: number | undefined;
 }
 
-export interface LinkHealthParts {
+export interface LinkHealthParts extends OutdatedPeersParts {
   readonly links: Links;
   readonly directory: Directory;
   readonly emit: (effect: Effect) => void;
@@ -35,12 +38,21 @@ export interface LinkHealthParts {
 export class LinkHealth {
   readonly #parts: LinkHealthParts;
   readonly #stalls = new Map<PeerId, Stall>();
+  readonly #outdated: OutdatedPeers;
   #refusedSince: number | undefined;
   #checkAt = 0;
-  #reported = JSON.stringify([[], []]);
+  /** Whether an outdated peer waits for the next check. It may cause no further step. */
+  #hasNews = false;
+  #reported = JSON.stringify([[], [], []]);
 
   constructor(parts: LinkHealthParts) {
     this.#parts = parts;
+    this.#outdated = new OutdatedPeers(parts);
+  }
+
+  /** Call for every hello. */
+  greeted(link: Link, hello: Hello, now: number): void {
+    if (this.#outdated.greeted(link, hello, now)) this.#hasNews = true;
   }
 
   linkEnded(link: Link, now: number): void {
@@ -55,16 +67,19 @@ export class LinkHealth {
   wake(now: number): void {
     if (now < this.#checkAt) return;
     this.#checkAt = now + CHECK_MS;
-    const [stalled, refusals] = [this.#stalled(now), this.#refusals(now)];
-    const report = JSON.stringify([stalled, refusals]);
+    this.#hasNews = false;
+    const stalled = this.#stalled(now);
+    const refusals = this.#refusals(now);
+    const outdated = this.#outdated.list(this.#parts.links.open(), now);
+    const report = JSON.stringify([stalled, refusals, outdated]);
     if (report === this.#reported) return;
     this.#reported = report;
-    this.#parts.emit({ type: "observe", fact: { kind: "link-health", stalled, refusals } });
+    this.#parts.emit({ type: "observe", fact: { kind: "link-health", stalled, refusals, outdated } });
   }
 
-  /** Pings and dials cause enough steps. */
+  /** Pings and dials cause enough steps for the other faults. */
   nextDeadline(): number {
-    return Number.POSITIVE_INFINITY;
+    return this.#hasNews ? this.#checkAt : Math.max(this.#checkAt, this.#outdated.nextDeadline());
   }
 
   #hasProgressed({ announced, progressAt, equalAt, weHoldMore, theyHoldMore }: Link): boolean {

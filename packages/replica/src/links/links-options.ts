@@ -37,7 +37,7 @@ export interface LinksOptions {
   readonly takeDials: (now: number, mayDial: MayDial) => string[];
   readonly dialDeadline: () => number;
   /** Called for every hello, before it is checked. */
-  readonly greeted?: (link: Link, hello: Hello) => void;
+  readonly greeted?: (link: Link, hello: Hello, now: number) => void;
   /** Called when a dialled peer has sent its hello, whether or not a link results. */
   readonly answered: (url: string, hello: Hello, now: number) => void;
   /**

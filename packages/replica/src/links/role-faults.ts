@@ -3,7 +3,6 @@
  * with data that no writer will send to it. It only reports them, and affects no decisions.
  */
 import type { PeerId, Role } from "@yarrow/protocol";
-import { DEMOTION_SINCE_VERSION } from "@yarrow/protocol";
 import type { Surplus } from "../anti-entropy/surplus.ts";
 import type { ReplicaConfig } from "../config.ts";
 import type { Effect } from "../effect.ts";
@@ -68,7 +67,7 @@ export class RoleFaults {
       this.#told.add(link);
       emit({ type: "observe", fact: { kind: "only-follower-has", link: link.id, peerId: link.peerId! } });
     }
-    const ahead = leading.filter(namesItsWriters).map(({ peerId }) => peerId!);
+    const ahead = leading.map(({ peerId }) => peerId!);
     const report = JSON.stringify([refusedBy, ahead]);
     if (report === this.#reported) return;
     this.#reported = report;
@@ -99,17 +98,12 @@ export class RoleFaults {
     return lead.roundsWhenEqual !== undefined && rounds >= lead.roundsWhenEqual + FURTHER_ROUNDS;
   }
 
-  /** Undefined until the follower has reported. One that does not say is taken to hear this peer's linked writers. */
-  #otherWritersOf(link: Link): readonly PeerId[] | undefined {
-    if (namesItsWriters(link)) return link.lag.report && (link.lag.report.report.otherWriters ?? []);
-    return this.#parts.links.open().flatMap(({ hello, peerId }) => (hello?.role === "writer" ? peerId! : []));
+  /** Undefined until the follower has reported. */
+  #otherWritersOf({ lag }: Link): readonly PeerId[] | undefined {
+    return lag.report && (lag.report.report.otherWriters ?? []);
   }
 
   #linkTo(peerId: PeerId): Link | undefined {
     return this.#parts.links.open().find((link) => link.peerId === peerId);
   }
-}
-
-function namesItsWriters({ hello }: Link): boolean {
-  return hello!.protocolMax >= DEMOTION_SINCE_VERSION;
 }

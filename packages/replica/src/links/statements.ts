@@ -7,7 +7,7 @@
  * 2. A new statement is forwarded immediately on every other link, so it reaches all connected peers over any number of
  *    hops.
  * 3. Peers that were disconnected catch up when they link: both send a 16-byte digest. If the digests differ, the
- *    peer that dialled starts a comparison (`statement-index.ts`). An earlier version gets all statements instead.
+ *    peer that dialled starts a comparison (`statement-index.ts`).
  */
 import { equalBytes } from "@yarrow/protocol";
 import type { Hello, StatementRange, Statements } from "@yarrow/protocol";
@@ -15,9 +15,6 @@ import type { Credentials } from "./credentials.ts";
 import type { Link } from "./link.ts";
 import { StatementIndex } from "./statement-index.ts";
 
-/** Peers with an older protocol version get no statements. */
-const TOLD_SINCE_VERSION = 4;
-const COMPARED_SINCE_VERSION = 7;
 /** Statements that a peer may present about itself. Further ones are ignored. */
 const SHOWN_MAX = 2;
 const NONE = new Uint8Array();
@@ -42,15 +39,14 @@ export class StatementExchange {
   }
 
   /** Whether the sender of a hello could still present a statement that admits it. */
-  mayShow({ protocolMax, publicKey }: Hello): boolean {
-    return protocolMax >= TOLD_SINCE_VERSION && publicKey.length > 0 && this.#digest.length > 0;
+  mayShow({ publicKey }: Hello): boolean {
+    return publicKey.length > 0 && this.#digest.length > 0;
   }
 
   /** Presents this peer's own membership statement. It is sent before the proof. */
-  show(link: Link, { protocolMax }: Hello): void {
+  show(link: Link): void {
     const shown = this.#parts.credentials?.statements?.shown() ?? [];
-    if (protocolMax < TOLD_SINCE_VERSION || shown.length === 0) return;
-    link.send({ type: "statements", digest: NONE, statements: shown });
+    if (shown.length > 0) link.send({ type: "statements", digest: NONE, statements: shown });
   }
 
   /** Called when the other peer has proved its key. */
@@ -60,7 +56,7 @@ export class StatementExchange {
   }
 
   opened(link: Link): void {
-    if (this.#digest.length > 0 && isTold(link)) link.send(this.#message([]));
+    if (this.#digest.length > 0) link.send(this.#message([]));
   }
 
   take(link: Link, { digest, statements, ranges = [] }: Statements, now: number): void {
@@ -70,9 +66,7 @@ export class StatementExchange {
     if (ranges.length > 0) {
       const answer = this.#index.answer(ranges);
       this.#answer(link, answer.statements, answer.ranges);
-    } else if (statements.length > 0) return;
-    else if ((link.hello?.protocolMax ?? 0) < COMPARED_SINCE_VERSION) this.#answer(link, this.#all, []);
-    else if (link.weDialled) this.#answer(link, [], [this.#index.root]);
+    } else if (statements.length === 0 && link.weDialled) this.#answer(link, [], [this.#index.root]);
   }
 
   /** Broadcasts the statements that have changed locally, for example through `yarrow expel`. */
@@ -94,7 +88,7 @@ export class StatementExchange {
     this.#index = new StatementIndex(this.#all);
     const message = this.#message(this.#index.beyond(before));
     this.#told = message.digest;
-    for (const link of this.#parts.open()) if (link !== from && isTold(link)) link.send(message);
+    for (const link of this.#parts.open()) if (link !== from) link.send(message);
   }
 
   #answer(link: Link, statements: readonly Uint8Array[], ranges: readonly StatementRange[]): void {
@@ -112,8 +106,4 @@ export class StatementExchange {
   get #digest(): Uint8Array {
     return this.#parts.credentials?.statements?.digest() ?? NONE;
   }
-}
-
-function isTold(link: Link): boolean {
-  return (link.hello?.protocolMax ?? 0) >= TOLD_SINCE_VERSION;
 }

@@ -32,7 +32,7 @@ const BARE_MAX = 12;
 const ABSENT_SHARE = 0.5;
 /** Linked peers count for at most this share of it, so that a peer with many links still remembers the others. */
 const LINKED_SHARE = 0.25;
-/** Ids that are known to be ephemeral. They outlast their entries, because earlier releases pass those on unmarked. */
+/** Ids that are known to be ephemeral. They outlast their entries, because another peer may still list one unmarked. */
 const EPHEMERAL_IDS_MAX = 4_096;
 
 export interface Member {

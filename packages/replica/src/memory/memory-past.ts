@@ -12,7 +12,7 @@ export function lastArrivalMs(rows: MemoryRows): number {
   return Math.max(rows.single.prunedMs, last === undefined ? 0 : (rows.log.get(last)?.arrivedMs ?? 0));
 }
 
-/** Arrival times could decrease in earlier releases, so the rows before a time need not be the first rows. */
+/** Stored arrival times may decrease, so the rows before a time need not be the first rows. */
 export function lastSequenceBefore(
   rows: MemoryRows,
   document: DocumentId,

@@ -3,7 +3,7 @@
  * beats only makes a follower report more lag, so the lag stays an upper bound.
  */
 import type { BeatAsk, BeatWriter } from "@yarrow/protocol";
-import { METERED_HOPS_MAX, METERED_SINCE_VERSION } from "@yarrow/protocol";
+import { METERED_HOPS_MAX } from "@yarrow/protocol";
 import type { ReplicaConfig } from "../config.ts";
 import type { Link } from "../links/link.ts";
 
@@ -81,7 +81,7 @@ export class MeteredBeats {
   /** Call at the deadline. */
   sendAsk(upstreams: readonly Link[], now: number): void {
     for (const link of upstreams) {
-      if (link.hello!.protocolMax >= METERED_SINCE_VERSION && !link.isFull()) link.send(this.#ask!);
+      if (!link.isFull()) link.send(this.#ask!);
       link.meter?.use(now);
     }
     this.#ask = undefined;

@@ -1,7 +1,7 @@
 /**
- * A *stand-in* announces, on ordinary links, the interest of a process that lies behind metered links. Earlier releases
- * renew an entry only for a higher version, and a version that was made up for the process itself would hide its next
- * real one. A stand-in therefore has an id of its own, and looks like any other process to those releases.
+ * A *stand-in* announces, on ordinary links, the interest of a process that lies behind metered links. A peer renews
+ * an entry only for a higher version, and a version that was made up for the process itself would hide its next real
+ * one. A stand-in therefore has an id of its own, and is routed to like any other process.
  */
 import type { ProcessId } from "@yarrow/protocol";
 

@@ -66,7 +66,7 @@ export class RevocationsFirst {
 
   /** Invariant 1. Call when a link opens, and when the other peer starts to follow. */
   begin(link: Link): void {
-    if (!link.takesOurs || !link.sendsRevocationsFirst || this.#begun.has(link)) return;
+    if (!link.takesOurs || this.#begun.has(link)) return;
     this.#begun.add(link);
     const index = this.#parts.revocationIndex;
     const ours = index.sum;

@@ -24,7 +24,7 @@ export class UnstoredRevocations {
     // A document that always fails would keep its links down. The quarantine reports it.
     if (error.code === "YARROW_DOCUMENT_QUARANTINED") return;
     for (const link of senders) {
-      if (!link.sendsRevocationsFirst || this.has(link)) continue;
+      if (this.has(link)) continue;
       this.#errors.set(link, error);
       this.#endsAt.set(link, now + link.line.silentMs(LINGER_MS));
     }

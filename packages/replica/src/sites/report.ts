@@ -1,17 +1,10 @@
-/** Which links carry health reports, and what is kept of a report from another machine. */
+/** What is kept of a health report from another machine. */
 import type { HealthReport } from "@yarrow/protocol";
 import { HEALTH_PROBLEMS_MAX } from "@yarrow/protocol";
-import type { Link } from "../links/link.ts";
-
-const HEALTH_SINCE_VERSION = 7;
 
 /** The form of a state or of a problem's name. It is harmless in a page, in a terminal and in a metric's label. */
 const WORD = /^[A-Za-z][\w-]{0,31}$/;
 const MALFORMED_WORD = "other";
-
-export function reportsHealth(link: Link): boolean {
-  return (link.hello?.protocolMax ?? 0) >= HEALTH_SINCE_VERSION;
-}
 
 /** Keeps the words of later releases, and replaces anything else. */
 export function cleanReport({ state, problems, freePercent, repairs, quarantined }: HealthReport): HealthReport {

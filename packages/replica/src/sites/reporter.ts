@@ -16,7 +16,7 @@ import type { Links } from "../links/links.ts";
 import { nextPeriod } from "../links/periodic.ts";
 import type { Directory } from "../membership/directory.ts";
 import { RELAYED_PER_LINK_MAX } from "./relayed-reports.ts";
-import { cleanReport, reportsHealth } from "./report.ts";
+import { cleanReport } from "./report.ts";
 import type { Neighbour, SiteList } from "./site-list.ts";
 
 const REPORT_INTERVAL_MS = 60_000;
@@ -90,16 +90,15 @@ export class Reporter {
     if (now < this.#checkAt || this.#outer === undefined) return;
     const { links, isJoining, quarantined, sites } = this.#parts;
     const open = links().open();
-    const listeners = open.filter(reportsHealth);
-    this.#checkAt = listeners.length === 0 ? Number.POSITIVE_INFINITY : nextPeriod(now, CHECK_MS);
-    if (listeners.length === 0) return;
+    this.#checkAt = open.length === 0 ? Number.POSITIVE_INFINITY : nextPeriod(now, CHECK_MS);
+    if (open.length === 0) return;
     const { isDiskFull, ...outer } = this.#outer;
     const state = isJoining() ? "joining" : isDiskFull ? "read-only" : "ready";
     // An application names its own problems, and a name that is too long would make the receiver close the link.
     const report = cleanReport({ state, ...outer, quarantined: quarantined(now) });
     const upstream = this.#upstream(open);
     const waysOut = open.filter(({ peerId }) => sites.get(peerId)?.isSite !== true);
-    for (const link of listeners) {
+    for (const link of open) {
       const isUpstream = upstream.links.has(link);
       if (isUpstream) this.#relay(link, upstream.peers, now);
       if (report.state === "joining" && now - link.openSince < JOINING_HELD_MS && !this.#hasLeft) {

@@ -3,8 +3,8 @@
  * roster cannot do that: it is a bounded sample, and drops peers that it has no reason to dial.
  *
  * Invariants
- * 1. A *site* is a neighbour whose way into the cluster is this peer. It says so in its report. Until then, and for
- *    earlier releases, that is inferred from its hello.
+ * 1. A *site* is a neighbour whose way into the cluster is this peer. It says so in its report. Until then, that is
+ *    inferred from its hello.
  * 2. A site stays listed until it is forgotten, is replaced by its new disk, or loses its configured address. Neither
  *    time nor hearsay removes it, because a peer that was cut off passes on old news as fresh.
  * 3. Only the end of its link shows that a site is away, so partial views keep that link. Beyond `KEPT_LINKS_MAX`, a
@@ -17,7 +17,7 @@ import type { Link } from "../links/link.ts";
 import type { Links } from "../links/links.ts";
 import type { Directory } from "../membership/directory.ts";
 import { StoreFullError } from "../store.ts";
-import { cleanReport, reportsHealth } from "./report.ts";
+import { cleanReport } from "./report.ts";
 import { findReplaced } from "./replacement.ts";
 
 /** Neighbours that are remembered. Beyond this, one that is no site is dropped, or else the site away longest. */
@@ -138,7 +138,6 @@ export class SiteList {
     neighbour.url = link.dialled ?? neighbour.url;
     neighbour.addresses = link.advertised.slice(0, ADDRESSES_KEPT_MAX);
     this.#noteConfigured(neighbour);
-    if (!reportsHealth(link)) neighbour.report = undefined;
     this.#store(neighbour, now);
   }
 

@@ -1,8 +1,8 @@
 /**
  * Shows that two peers are in step on documents that are never equal, because some keystroke is always in transit.
  *
- * This peer notes its state of each document, and asks with a `documents-ask` outside any round, which every release
- * answers. The reply gives the other side's exact state: the noted one, plus the update, minus what its summary lacks.
+ * This peer notes its state of each document, and asks with a `documents-ask` outside any round.
+ * The reply gives the other side's exact state: the noted one, plus the update, minus what its summary lacks.
  * A document is *exchanged* once the other side has the noted state, and this peer has committed the reply.
  *
  * A link that carries changes one way is checked only in that direction. A follower answers no such request, so its

@@ -9,7 +9,6 @@ import type { Event } from "../../src/event.ts";
 import { Incoming } from "../../src/links/incoming.ts";
 import { MemoryStore } from "../../src/memory/memory-store.ts";
 import { Replica } from "../../src/replica.ts";
-import { asVersion3 } from "./version-3.ts";
 
 export const CLUSTER: ClusterId = clusterIdOf("test");
 /** The user who makes the edits. */
@@ -245,15 +244,11 @@ export class Cluster {
     }
   }
 
-  /** Peers for which it says so are of the release before: they say and understand only what version 3 did. */
-  isOfVersion3: (peer: Peer) => boolean = () => false;
-
   /** Replaces or drops each message that is sent whole. */
   alters: ((message: Message) => Message | Message[]) | undefined;
 
   #carry({ from, to, toLink }: Wire, frame: Uint8Array): void {
-    const sent = this.alters ? encodeFrame(decodeFrame(frame).flatMap(this.alters).map(encodeMessage)) : frame;
-    const bytes = this.isOfVersion3(from) || this.isOfVersion3(to) ? asVersion3(sent) : sent;
+    const bytes = this.alters ? encodeFrame(decodeFrame(frame).flatMap(this.alters).map(encodeMessage)) : frame;
     if (bytes.length === 0) return;
     const joined = this.#join(toLink, decodeFrame(bytes));
     const messages = (): Message[] => joined;

@@ -100,7 +100,7 @@ it("[COP7] an explicit request for copies does not count a clone of the author",
   expect(author.of("copies")).toMatchObject([{ reached: [office.store.readPeerId()], failure: expect.anything() }]);
 });
 
-it("[COP13] a query without a number, as earlier releases send and forward it, gets every acknowledgement", () => {
+it("[COP13] a query without a number gets every acknowledgement", () => {
   const { cluster, till, sell, count } = chain(2);
   cluster.alters = (message) => (message.type === "cover-ask" ? { ...message, wanted: undefined } : message);
   expect(sell()).toBe(1);

@@ -2,12 +2,8 @@
 import { expect, it } from "vitest";
 import { Cluster, Editor, textOf } from "./cluster.ts";
 
-const asEarlierRelease = (message) =>
-  message.type === "hello" ? { ...message, release: "0.11.0", protocolMax: 8 } : message;
-
-function pair(role = "follower", alters?) {
+function pair(role = "follower") {
   const cluster = new Cluster();
-  cluster.alters = alters;
   const old = cluster.add({ discovery: false });
   const next = cluster.add({ role, peers: [old.url], discovery: false });
   cluster.run(2_000);
@@ -35,16 +31,15 @@ function demote(cluster, peer, meanwhile = () => undefined) {
 }
 
 it.each([
-  ["small records, which wait in the socket", 400, 600, undefined, "confirmed"],
-  ["one large document", 1, 300_000, undefined, "confirmed"],
-  ["records for an earlier release", 60, 5_000, asEarlierRelease, "unconfirmed"],
-])("[ROL9] it goes on sending %s", (_, count, bytes, alters, state) => {
-  const { cluster, old, next } = pair("follower", alters);
+  ["small records, which wait in the socket", 400, 600],
+  ["one large document", 1, 300_000],
+])("[ROL9] it goes on sending %s", (_, count, bytes) => {
+  const { cluster, old, next } = pair();
   cluster.latencyMs = 20;
   cluster.bytesPerSecond = 12_000;
   for (let index = 0; index < count; index++) write(cluster, old, `order/${index}`, "x".repeat(bytes));
   const outcome = demote(cluster, old);
-  expect(outcome.state).toBe(state);
+  expect(outcome.state).toBe("confirmed");
   expect(outcome.ms).toBeGreaterThan(old.replica.config.roleDrainMs);
   expect(next.replica.root()).toBe(old.replica.root());
 });
@@ -102,12 +97,6 @@ it("[ROL20] a dropped link is unconfirmed, and so is a peer without links, at on
   const dropped = demote(cluster, old, () => cluster.cut(old, next));
   expect(dropped).toMatchObject({ state: "unconfirmed", peers: [{ detail: "lost its link before it confirmed" }] });
   expect(demote(cluster, cluster.add())).toEqual({ state: "unconfirmed", peers: [], ms: 0 });
-});
-
-it("[ROL20] an idle follower of an earlier release is unconfirmed without a wait", () => {
-  const { cluster, old } = pair("follower", asEarlierRelease);
-  const detail = expect.stringContaining("runs Yarrow 0.11.0");
-  expect(demote(cluster, old)).toMatchObject({ state: "unconfirmed", peers: [{ detail }], ms: 100 });
 });
 
 it("[ROL21] a repetition waits for the link that the first demotion has just renewed", () => {

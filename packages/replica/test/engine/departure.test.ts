@@ -1,13 +1,9 @@
-/** The hand-over of an ephemeral peer: to earlier releases, to a full disk, and what it costs. */
+/** The hand-over of an ephemeral peer: to a full disk, and what it costs. */
 import { expect, it } from "vitest";
 import { Cluster, Editor, textOf } from "./cluster.ts";
 
-const asEarlierRelease = (features) => (message) =>
-  message.type === "hello" ? { ...message, protocolMax: 7, release: "0.9.0", features } : message;
-
-function pair(alters?) {
+function pair() {
   const cluster = new Cluster();
-  if (alters) cluster.alters = alters;
   const lasting = cluster.add();
   const instance = cluster.add({ ephemeral: true, peers: [lasting.url] });
   cluster.run(2_000);
@@ -25,11 +21,8 @@ function leave(cluster, peer) {
   return () => peer.of("handed-over").length > 0;
 }
 
-it.each([
-  ["this release", undefined],
-  ["an earlier release", asEarlierRelease(0)],
-])("[EPH4] a writer of %s confirms only what its disk has taken", (_, alters) => {
-  const { cluster, lasting, instance } = pair(alters);
+it("[EPH4] a writer confirms only what its disk has taken", () => {
+  const { cluster, lasting, instance } = pair();
   lasting.store.setCapacityBytes(0);
   write(cluster, instance, "order");
   const isDone = leave(cluster, instance);
@@ -39,20 +32,7 @@ it.each([
   lasting.store.setCapacityBytes(Infinity);
   cluster.until(isDone, 500);
   expect(textOf(lasting, "order", cluster.now)).toBe("tea");
-  expect(cluster.sent.some(({ message }) => message.type === "custody-ask")).toBe(alters === undefined);
-});
-
-it("[EPH5] an earlier release confirms only once it is synced, and its version is named until then", () => {
-  const { cluster, instance } = pair(asEarlierRelease(1));
-  write(cluster, instance, "order");
-  const isDone = leave(cluster, instance);
-  cluster.run(3_000);
-  expect(isDone()).toBe(false);
-  expect(instance.replica.handOverObstacles().peers).toMatchObject([
-    { obstacle: "runs Yarrow 0.9.0 and has not completed its initial sync" },
-  ]);
-  cluster.alters = asEarlierRelease(0);
-  cluster.until(isDone, 3_000);
+  expect(cluster.sent.some(({ message }) => message.type === "custody-ask")).toBe(true);
 });
 
 it("[EPH4] it ends although the two peers are never equal, and asks only about what differs", () => {

@@ -6,10 +6,9 @@ import { Cluster, Editor, textOf } from "./cluster.ts";
 import type { Peer } from "./cluster.ts";
 
 /** Three peers in a line. */
-function line(old?: number) {
+function line() {
   const cluster = new Cluster();
   const peers: Peer[] = [];
-  cluster.isOfVersion3 = (peer) => old !== undefined && peer === peers[old];
   for (let i = 0; i < 3; i++) {
     const before = peers.at(-1)?.url;
     peers.push(cluster.add({ discovery: false, peers: before === undefined ? [] : [before] }));
@@ -31,11 +30,8 @@ function expectErased(cluster: Cluster, peers: readonly Peer[]): void {
 }
 
 describe("an erasure", () => {
-  it.each([
-    ["of this version", undefined],
-    ["of version 3", 1],
-  ])("[ERA2] reaches the other end of a line, past a peer %s", (_, old) => {
-    const { cluster, peers } = line(old);
+  it("[ERA2] reaches the other end of a line", () => {
+    const { cluster, peers } = line();
     new Editor(cluster, peers[0], "n").type("secret");
     cluster.run(1_000);
     expect(textOf(peers[2], "n", cluster.now)).toBe("secret");

@@ -120,22 +120,6 @@ describe("membership statements", () => {
     expect(c.facts("link-refused").map(({ code }) => code)).toEqual(["YARROW_CREDENTIAL_REFUSED"]);
   });
 
-  it("[HND27] a peer of version 6 receives missed statements on its next link, each once", () => {
-    const cluster = new Cluster();
-    const known = ["1:writer:1", "2:writer:1"];
-    const [one, two] = [new Member(1, ...known, "9:expelled:5"), new Member(2, ...known, "8:follower:3")];
-    cluster.records = true;
-    cluster.alters = (message) => (message.type === "hello" ? { ...message, protocolMax: 6 } : message);
-    const a = cluster.add({ credentials: one.credentials });
-    cluster.add({ peers: [a.url], credentials: two.credentials });
-    cluster.run(20_000);
-    expect(one.known).toEqual(["1:writer:1", "2:writer:1", "8:follower:3", "9:expelled:5"]);
-    expect(two.known).toEqual(one.known);
-    const said = cluster.sent.flatMap(({ message }) => (message.type === "statements" ? [message] : []));
-    // Each shows itself, says in short what it knows, and then in full.
-    expect(said.map(({ statements }) => statements.length).toSorted((a, b) => a - b)).toEqual([0, 0, 1, 1, 3, 3]);
-  });
-
   it.each([
     { shared: 0, ours: 1, theirs: 1, bytesMax: 300 },
     { shared: 1_000, ours: 1, theirs: 0, bytesMax: 700 },
@@ -177,23 +161,5 @@ describe("membership statements", () => {
     for (const member of members) expect(member.known).toEqual(members[0]!.known);
     // The peer that returns also sends the statement that the expulsion has replaced.
     expect(afterHandshake(cluster).flatMap(({ statements }) => statements)).toHaveLength(3);
-  });
-
-  it("are not sent to a peer of an earlier version, which is admitted if it is known", () => {
-    const cluster = new Cluster();
-    const [one, two, three] = [new Member(1, "1:writer:1", "2:writer:1"), new Member(2), new Member(3)];
-    const a = cluster.add({ credentials: one.credentials });
-    cluster.isOfVersion3 = (peer) => peer !== a;
-    cluster.records = true;
-    const older = (member: Member): Credentials => ({
-      ...member.credentials,
-      roleOf: undefined,
-      statements: undefined,
-    });
-    const b = cluster.add({ peers: [a.url], credentials: older(two) });
-    const c = cluster.add({ peers: [a.url], discovery: false, credentials: older(three) });
-    cluster.run(1_000);
-    expect([openLinks(a), openLinks(b), openLinks(c)]).toEqual([1, 1, 0]);
-    expect(cluster.sent.map(({ message }) => message.type)).not.toContain("statements");
   });
 });

@@ -201,17 +201,4 @@ describe("[REV6] a link", () => {
     cluster.step(a, { type: "link-frame", link: cluster.linksOf(a, b)[0], bytes });
     expect(refusals(a)).toEqual(["YARROW_FRAME_INVALID"]);
   });
-
-  it("with an earlier release carries revocations without a comparison", () => {
-    const cluster = chain("writer", "writer");
-    const [a, b] = cluster.peers;
-    cluster.alters = (message) =>
-      message.type === "hello" ? { ...message, protocolMax: 7, revocations: undefined } : message;
-    outage(cluster, b, () => revokeAndWrite(cluster, a));
-    cluster.until(() => cluster.equal, 30_000);
-    write(cluster, a, REVOKED, "bob");
-    cluster.run(0);
-    expect(cluster.equal).toBe(true);
-    expect(cluster.sent.filter(({ message }) => isComparison(message))).toEqual([]);
-  });
 });

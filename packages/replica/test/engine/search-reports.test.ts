@@ -46,7 +46,7 @@ class Scene extends Cluster {
     const peer = this.add({ discovery: false, peers: peers.map(({ url }) => url), ...options });
     const searches = options.searches ?? new Searches(peer.store);
     if (options.role === "follower") searches.followsAfter = 0;
-    if (!options.isEarlier) peer.replica.reportSearches(searches);
+    if (!options.isSilent) peer.replica.reportSearches(searches);
     return Object.assign(peer, { searches });
   }
 
@@ -161,10 +161,10 @@ describe("with one writer", () => {
     expect(unsearchedOf(standby)).toEqual(["clash", "one", "two"]);
   });
 
-  it.each(["writer", "middle"])("[CNF35] no mark moves behind a %s of an earlier release", (earlier) => {
+  it.each(["writer", "middle"])("[CNF35] no mark moves behind a %s that sends no reports", (earlier) => {
     const scene = new Scene();
-    const writer = scene.writer([], { isEarlier: earlier === "writer" });
-    const middle = scene.follower([writer], { isEarlier: earlier === "middle" });
+    const writer = scene.writer([], { isSilent: earlier === "writer" });
+    const middle = scene.follower([writer], { isSilent: earlier === "middle" });
     const last = scene.follower([middle]);
     scene.run(2_000);
     scene.write(writer, "a", SETTLE_MS);
@@ -175,10 +175,10 @@ describe("with one writer", () => {
   });
 
   it.each([false, true])("[CNF35] reports add no message to an idle link (metered: %s)", (metered) => {
-    const typesOf = (isEarlier) => {
+    const typesOf = (isSilent) => {
       const scene = new Scene();
-      const writer = scene.writer([], { isEarlier });
-      scene.follower([writer], { metered, isEarlier });
+      const writer = scene.writer([], { isSilent });
+      scene.follower([writer], { metered, isSilent });
       scene.write(writer, "a", 5_000);
       scene.records = true;
       scene.run(120_000);
@@ -374,10 +374,10 @@ describe("with several writers", () => {
     expect(unsearchedOf(standby)).toEqual(["late"]);
   });
 
-  it("[CNF36] the edits of a writer of an earlier release keep the mark, also when it has left", () => {
+  it("[CNF36] the edits of a writer that sends no reports keep the mark, also when it has left", () => {
     const scene = new Scene();
     const writer = scene.writer();
-    const earlier = scene.writer([writer], { isEarlier: true });
+    const earlier = scene.writer([writer], { isSilent: true });
     const standby = scene.follower([writer]);
     scene.run(2_000);
     scene.write(earlier, "late");

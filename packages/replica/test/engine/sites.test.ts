@@ -254,12 +254,11 @@ describe("a health report", () => {
     expect(fleet.entryOf(shop, office)).toMatchObject({ lastSeenMs: 0, health: { state: "read-only", repairs: 60 } });
   });
 
-  it("[SITE3] is not sent to a peer of an earlier release, which has none and is still listed", () => {
+  it("[SITE3] is missing for a site that has sent none, which is still listed", () => {
     const fleet = new Fleet();
     const office = fleet.start({ discovery: false });
-    const old = new Stranger(fleet, office, 100, { protocolMax: 6, wish: "keep" });
+    new Stranger(fleet, office, 100, { wish: "keep" });
     fleet.run(10_000);
-    expect([old.open, old.heard("health")]).toEqual([true, []]);
     fleet.run(MINUTE);
     expect(fleet.seenBy(office).links).toMatchObject([{ peerId: peerIdOf(100), state: "waiting", health: undefined }]);
   });

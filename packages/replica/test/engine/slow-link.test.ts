@@ -9,12 +9,11 @@ const RATE = 128 * KIB;
 const NOTES = 8;
 
 /** Two peers with eight notes open on both. `reversed` swaps which of them drives anti-entropy. */
-function scene({ link, reversed = false, old = false, latencyMs = 20 }) {
+function scene({ link, reversed = false, latencyMs = 20 }) {
   const cluster = new Cluster();
   const first = cluster.add();
   const second = cluster.add({ peers: [first.url] });
   const [a, b] = reversed ? [second, first] : [first, second];
-  cluster.isOfVersion3 = (peer) => old && peer === b;
   cluster.latencyMs = latencyMs;
   const open = (peer: Peer) => Array.from({ length: NOTES }, (_, i) => new Editor(cluster, peer, `note/${i}`));
   const [typists, watchers] = [open(a), open(b)];
@@ -76,7 +75,6 @@ describe.each(sweep(["limited", "slow"]))("a %s link of 128 KiB/s", (link) => {
     sweep([
       { files: 1 },
       { files: 1, reversed: true },
-      { files: 1, old: true },
       { files: 1, latencyMs: 300 },
       { files: 8 },
       { files: 64 },

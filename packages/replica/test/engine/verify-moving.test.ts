@@ -36,12 +36,6 @@ it("[CLI71] a document that is never equal is accepted, and named, only on reque
   expect(compare(a)).toMatchObject(ACCEPTED);
 });
 
-it("[CLI71] it is accepted beside a peer of protocol version 3", () => {
-  const { cluster, a, b, compare } = scene();
-  cluster.isOfVersion3 = (peer) => peer === b;
-  expect(compare(a)).toMatchObject(ACCEPTED);
-});
-
 it.each(["a", "b"])("[CLI71] it is accepted between a writer and its follower, asked at %s", (side) => {
   const pair = scene("follower");
   expect(pair.compare(pair[side]).result).toBe("equal");

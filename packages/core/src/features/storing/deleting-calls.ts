@@ -124,7 +124,7 @@ export class DeletingCalls {
     const facts = await factsOf(this.#parts, name, row);
     const evidence: RowEvidence = (incarnation) => ({
       marks: [...stores, ...facts.map((fact) => markOfFact(incarnation, fact))],
-      // Peers of 0.11.0 know only the record.
+      // The record that `recordAbsence` would write later.
       records: row === undefined ? [absentRecord({ name, incarnation })] : [],
     });
     return { row, evidence };

@@ -2,8 +2,8 @@
  * Marks in a document's fence, which say how an incarnation ended and how much of it the deleting peer had seen.
  *
  * A peer that has more than that knows that the deletion would discard edits which its author never saw. The fence is
- * the only data that every release replicates together with a deletion, so a mark needs no row and no message of its
- * own, and earlier releases pass it on as a client id that never writes.
+ * the only data that replicates together with a deletion, so a mark needs no row and no message of its own. It has
+ * the form of a client id that never writes.
  *
  * A mark is 2^52, plus a 32-bit hash of its subject times 2^20, plus a 20-bit value. Fences are merged as sets, so after
  * two concurrent deletions the larger value counts. A full fence drops its largest ids first, which are the marks. It
@@ -149,13 +149,13 @@ export function isRowMark(id: number): boolean {
   return isMark(id) && id % VALUES === ROW_VALUE;
 }
 
-/** Also true for the 53-bit client ids of earlier releases. */
+/** Also true for the 53-bit client ids that documents may contain. */
 export function isMark(id: number): boolean {
   return id >= FIRST_MARK;
 }
 
 /**
- * Undefined if an earlier release ended the incarnation, or a full fence has dropped the mark. A rename takes precedence
+ * Undefined if the incarnation ended without a mark, or a full fence has dropped the mark. A rename takes precedence
  * over a concurrent deletion.
  */
 export function endingOf(fence: ReadonlySet<number>, incarnation: Incarnation): Ending | undefined {

@@ -2,8 +2,8 @@
  * Origins tell apart documents that have the same name and incarnation, because disconnected peers each created one.
  * Their content cannot: two documents that begin from one template share its Yjs ids.
  *
- * The peer that creates an incarnation adds a new origin to its fence, where earlier releases pass it on like the marks
- * of `fence-marks.ts`. Documents that merge have all their origins, and a rename gives them to its target.
+ * The peer that creates an incarnation adds a new origin to its fence, in the form of the marks of `fence-marks.ts`.
+ * Documents that merge have all their origins, and a rename gives them to its target.
  *
  * An origin is a 12-bit tag of the first edit's client id, followed by 27 bits that are unique to the creation. Its
  * mark is 2^51, plus a 12-bit tag of the incarnation times 2^39, plus the origin.
@@ -51,7 +51,7 @@ export function isOriginMark(id: number): boolean {
   return id >= FIRST_MARK && id < 2 * FIRST_MARK;
 }
 
-/** In ascending order. There are none if an earlier release created the incarnation. */
+/** In ascending order. A stored incarnation may have none. */
 export function originsOf(fence: Iterable<number>, incarnation: Incarnation): Origin[] {
   const first = originMark(incarnation, 0);
   const marks = [...fence].filter((id) => id >= first && id < first + ORIGINS);
@@ -78,8 +78,8 @@ export function foreignMarks(
 }
 
 /**
- * The same marks for incarnations before `current` that have ended here without an origin, because an earlier release
- * created them. Their states would otherwise pass for those of the first origin that arrives.
+ * The same marks for incarnations before `current` that have ended here without an origin. Their states would
+ * otherwise pass for those of the first origin that arrives.
  */
 export function lateForeignMarks(
   peerId: PeerId,

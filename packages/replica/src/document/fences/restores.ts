@@ -13,7 +13,7 @@ export interface Restored {
   readonly origins: readonly Origin[];
 }
 
-/** Stands for the origin of a document that an earlier release created. */
+/** Stands for the origin of a document that has none. */
 const NO_ORIGIN = 0;
 
 export function restoredMarks(fence: ReadonlySet<number>, source: Incarnation, restored: Incarnation): number[] {

@@ -1,4 +1,4 @@
-/** The optional last fields that version 7 added to `cover-ask` and `statements`. Earlier versions ignore them. */
+/** The optional last fields of `cover-ask` and `statements`. */
 import { list as readList, path } from "./decode-fields.ts";
 import type { Encoder } from "./encode-fields.ts";
 import { list, raw, text, uint } from "./encode-fields.ts";

@@ -18,15 +18,12 @@ const ids = (length: number): string[] => Array.from({ length }, () => ID);
 it.each([
   { before: ASK, field: { wanted: 3 }, bytes: "0703" },
   { before: STATEMENTS, field: { ranges: [{ path: "a", kind: "want", hashes: [ID] }] }, bytes: `070101610201${ID}` },
-] as const)(
-  "the new field of $before.type follows the bytes that earlier versions read",
-  ({ before, field, bytes }) => {
-    const message = { ...before, ...field };
-    expect(toHex(encodeMessage(message))).toBe(toHex(encodeMessage(before)) + bytes);
-    expect(decodeMessage(encodeMessage(message))).toEqual(message);
-    expect(decodeMessage(new Uint8Array([...encodeMessage(before), 8, 1]))).toEqual(before);
-  },
-);
+] as const)("the new field of $before.type follows the required fields", ({ before, field, bytes }) => {
+  const message = { ...before, ...field };
+  expect(toHex(encodeMessage(message))).toBe(toHex(encodeMessage(before)) + bytes);
+  expect(decodeMessage(encodeMessage(message))).toEqual(message);
+  expect(decodeMessage(new Uint8Array([...encodeMessage(before), 8, 1]))).toEqual(before);
+});
 
 it.each<StatementRange>([
   { path: "", kind: "sums", hashes: ids(15) },
