@@ -60,6 +60,7 @@ export class StatementExchange {
   }
 
   take(link: Link, { digest, statements, ranges = [] }: Statements, now: number): void {
+    if (digest.length > 0) link.checksMembers = true;
     if (this.#digest.length === 0) return;
     this.#take(link, statements, now);
     if (digest.length === 0 || equalBytes(digest, this.#digest)) return;
