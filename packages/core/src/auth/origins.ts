@@ -25,8 +25,6 @@ export interface OriginPolicy {
   readonly allowOrigins: readonly string[] | undefined;
   /** Any caller that reaches the port may use it. */
   readonly insecure: boolean;
-  /** The data folder comes from a release without an origin check. Other origins are logged, but still allowed. */
-  readonly isOpen: boolean;
   /** Whether clients are authenticated. */
   readonly authorizes?: boolean;
 }
@@ -56,19 +54,14 @@ export class OriginGuard {
     const { origin } = headers;
     if (origin === undefined || isAllowed(origin, headers, this.#policy)) return undefined;
     const named = origin.slice(0, ORIGIN_LENGTH_MAX);
-    const { isOpen, allowOrigins, authorizes } = this.#policy;
-    const isRefused = !isOpen || allowOrigins !== undefined || authorizes === true;
-    this.#tell(named, isRefused);
-    const reason = `origin ${named} is not allowed (CORS); allow it with --allow-origin ${named} (option allowOrigins)`;
-    return isRefused ? reason : undefined;
+    this.#tell(named);
+    return `origin ${named} is not allowed (CORS); allow it with --allow-origin ${named} (option allowOrigins)`;
   }
 
-  #tell(origin: string, isRefused: boolean): void {
+  #tell(origin: string): void {
     if (this.#told.peek(origin)) return;
     this.#told.set(origin, true);
-    const message = isRefused
-      ? "rejected a request from an origin that is not allowed (CORS)"
-      : "allowed an unlisted origin (CORS); a peer with a new data folder would reject it";
+    const message = "rejected a request from an origin that is not allowed (CORS)";
     const hint = `If this site is yours, start the peer with --allow-origin ${origin}.`;
     this.#log({ level: "warn", message, fields: { origin, hint } });
   }

@@ -17,8 +17,6 @@ export interface Backend {
   readonly problems: Problems;
   /** Undefined if clients are not authenticated. */
   readonly authentication: Authentication | undefined;
-  /** Whether the data folder allows every origin, as those of the first release do. */
-  readonly isOpenToPages: boolean;
   readonly sessions: UpgradeTargets["sessionSockets"];
   /** Undefined without spaces. */
   readonly router: ClientRouter | undefined;

@@ -94,9 +94,8 @@ export class Endpoints {
     listener.limitSessions(new SessionLimit({ ...options, clock }), links);
     if (options.isForPeersOnly) listener.reserveForPeers(log);
     this.#openTls();
-    const own = this.#guards("listener", backend.isOpenToPages);
-    // The first release had no embedded endpoints, so its data folders need no exception from the origin check there.
-    const embedded = this.#guards("embedded", false);
+    const own = this.#guards("listener");
+    const embedded = this.#guards("embedded");
     this.#embedded = embedded;
     const serveOwn = (request: IncomingMessage, response: ServerResponse, target: Target): void =>
       void serve(request, response, (asked, gone) => this.#respond(own, asked, gone, undefined), target);
@@ -155,13 +154,13 @@ export class Endpoints {
     this.#stopTls?.();
   }
 
-  #guards(endpoint: Guards["endpoint"], isOpen: boolean): Guards {
+  #guards(endpoint: Guards["endpoint"]): Guards {
     const { options } = this.#parts;
     const { authentication } = this.#backend;
     const { log, proxies } = options;
     // Peer keys play no part in admitting clients.
     const settings = { ...options, authenticates: options.authorize !== undefined, checksKeys: false };
-    const origins = new OriginGuard({ ...options, authorizes: options.authorize !== undefined, isOpen }, log);
+    const origins = new OriginGuard({ ...options, authorizes: options.authorize !== undefined }, log);
     const clients = new ClientGuard({ endpoint, settings: () => settings, origins, proxies, log });
     const http = new ServiceGuard({
       authentication,

@@ -80,7 +80,7 @@ export interface HostParts extends FrontendParts {
 }
 
 /** The events of spaces that the host passes on. */
-const FORWARDED = ["fact", "session-opened", "session-closed", "stateless", "kept", "conflict"] as const;
+const FORWARDED = ["fact", "session-opened", "session-closed", "stateless", "conflict"] as const;
 
 export class Host {
   readonly directory: Directory = new Directory();
@@ -335,9 +335,6 @@ export class Host {
     return {
       problems: this.#problems,
       authentication: this.#authentication,
-      get isOpenToPages() {
-        return directory.root?.isOpenToPages ?? false;
-      },
       sessions: this.#sockets,
       router: this.#sockets,
       linkTargets: this.#sockets.linkTargets,

@@ -21,7 +21,7 @@ export const MIGRATIONS: readonly Migration[] = [
     version: 1,
     run: (database) => {
       database.exec(SCHEMA_1);
-      // Folders from before origin checks lack this row, and the release that made them ignores it. See `origins.ts`.
+      // Nothing here reads this row. After a rollback, a peer would admit every web origin to a folder without it.
       database.prepare("INSERT INTO meta (key, value) VALUES ('origins', 'asked')").run();
       return "done";
     },
@@ -32,9 +32,8 @@ export const MIGRATIONS: readonly Migration[] = [
 export const SCHEMA_NEWEST = MIGRATIONS.at(-1)?.version ?? 0;
 
 /**
- * Added to the stored schema version of a folder that uses authentication or membership. Older releases would serve
- * such a folder without protecting it, and a higher version is the only thing that makes them refuse it. Other folders
- * keep the plain version, so that they can be rolled back.
+ * Added to the stored schema version of a folder that uses authentication or membership. Repairs and restores read this
+ * mark, and a program that does not know it refuses the folder instead of serving it unprotected.
  */
 export const ACCESS_CONTROLLED_OFFSET = 1_000;
 

@@ -97,7 +97,7 @@ it.each([
 it("[AUT9] a rejected client is told which options would admit it, and the log says so once", () => {
   const lines = [];
   const log = (line) => void lines.push(line);
-  const origins = new OriginGuard({ allowOrigins: undefined, insecure: false, isOpen: false }, log);
+  const origins = new OriginGuard({ allowOrigins: undefined, insecure: false }, log);
   const guard = new ClientGuard({ endpoint: "embedded", settings: () => OFF, origins, proxies: new Proxies([]), log });
   const from = (remoteAddress) => guard.refusal({ headers: {}, socket: { remoteAddress } });
   expect(from("127.0.0.1")).toBeUndefined();

@@ -66,7 +66,7 @@ describe("a page of another site", () => {
     expect(await openAs(await startPeer({ insecure: true }), FOREIGN)).toBe("open");
   });
 
-  it("[LNK23] is still admitted with a folder from the previous release, and the log reports it", async () => {
+  it("[LNK23] is rejected with a folder that has no row `origins` too, and the log reports it", async () => {
     const data = temporaryFolder();
     await (await startPeer({ data })).close();
     const database = new Database(join(data, "yarrow.db"));
@@ -74,7 +74,7 @@ describe("a page of another site", () => {
     database.close();
     const lines: LogLine[] = [];
     const peer = await startPeer({ data, log: (line) => lines.push(line) });
-    expect(await openAs(peer, FOREIGN)).toBe("open");
+    expect(await openAs(peer, FOREIGN)).not.toBe("open");
     expect(lines).toContainEqual(
       expect.objectContaining({ level: "warn", fields: expect.objectContaining({ origin: FOREIGN }) }),
     );

@@ -4,7 +4,7 @@ import { normalOrigin, OriginGuard } from "../../src/auth/origins.ts";
 import type { OriginPolicy } from "../../src/auth/origins.ts";
 import type { LogLine } from "../../src/base/monitoring/log.ts";
 
-const NEW: OriginPolicy = { allowOrigins: undefined, insecure: false, isOpen: false };
+const NEW: OriginPolicy = { allowOrigins: undefined, insecure: false };
 const HERE = "127.0.0.1:4321";
 
 function door(changes: Partial<OriginPolicy> = {}) {
@@ -82,13 +82,6 @@ describe("the configured origins", () => {
       expect(door(changes).isLetIn("http://other-site.example")).toBe(true);
   });
 
-  it("[LNK23] a folder from the previous release admits all origins, and logs once which a new folder would reject", () => {
-    const { isLetIn, lines } = door({ isOpen: true });
-    for (let i = 0; i < 3; i++) expect(isLetIn("http://other-site.example")).toBe(true);
-    expect(lines).toMatchObject([{ level: "warn", message: expect.stringContaining("would reject") }]);
-    expect(door({ isOpen: true, allowOrigins: [] }).isLetIn("http://other-site.example")).toBe(false);
-  });
-
   it.each([
     ["https://Notes.example/", "https://notes.example"],
     ["https://notes.example:443", "https://notes.example"],
@@ -121,7 +114,7 @@ describe("a peer with an authorize function", () => {
     expect(door({ authorizes: true }).isLetIn(origin, headers)).toBe(true);
   });
 
-  it.each([{}, { insecure: true }, { isOpen: true }])("[AUT10] refuses pages of other sites, with %j too", (policy) => {
+  it.each([{}, { insecure: true }])("[AUT10] refuses pages of other sites, with %j too", (policy) => {
     const { isLetIn } = door({ authorizes: true, ...policy });
     for (const origin of ["https://evil.example", "https://sub.notes.example", "null"]) {
       expect(isLetIn(origin, proxied)).toBe(false);

@@ -142,11 +142,6 @@ export class IdentityTable {
     this.#writeMeta.run("schema_version", String(SCHEMA_NEWEST + ACCESS_CONTROLLED_OFFSET));
   }
 
-  /** Whether the folder predates origin checks, so that pages from any origin may still connect. */
-  get isOpenToPages(): boolean {
-    return this.#readMeta.get("origins") === undefined;
-  }
-
   /** Returns no rows if the value is corrupt. They are learned again from other peers. */
   readHighWater(): HighWaterRow[] {
     const text = unseal(this.#readMeta.get("standings")?.[0] ?? "", HIGH_WATER_PATTERN);
