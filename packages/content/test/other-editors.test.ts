@@ -72,6 +72,12 @@ describe("BlockNote", () => {
     expect(read(doc)).toBe(page("three", "one", "two"));
   });
 
+  it("refuses Markdown that embeds the whole group of blocks", () => {
+    const doc = blockNote.fromBlocks([{ type: "paragraph", content: "one" }]);
+    const markdown = page("```yarrow-node\n" + JSON.stringify(blockNote.open(doc).toJSON().content[0]) + "\n```");
+    expect(() => write(doc, markdown, { check: false })).toThrow("line 1: the document is one embedded blockGroup");
+  });
+
   it("keeps one empty block when everything is deleted", () => {
     const doc = blockNote.fromBlocks([{ type: "heading", content: "one" }]);
     write(doc, "");

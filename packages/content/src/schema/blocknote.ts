@@ -5,7 +5,7 @@
  */
 import type { AttributeSpec, MarkSpec, NodeSpec } from "prosemirror-model";
 import { BLOCKNOTE_NAMES } from "./editor-names.ts";
-import { NO_ATTRS, NONE, element, isText } from "../model/nodes.ts";
+import { NO_ATTRS, NONE, element, invalidContent, isText } from "../model/nodes.ts";
 import type { Attrs, RichNode } from "../model/nodes.ts";
 
 export const GROUP = "blockGroup";
@@ -23,7 +23,7 @@ export function hasNestedBlocks(role: string | undefined): boolean {
   return role === "blockquote" || role === "bulletList" || role === "orderedList" || role === "taskList";
 }
 
-/** Converts parsed Markdown to BlockNote's structure and names. */
+/** Converts parsed Markdown to BlockNote's structure and names. Errors: YARROW_CONTENT_INVALID. */
 export function toBlockNote(document: RichNode, newId: () => string): RichNode {
   const container = (content: RichNode, nested: readonly RichNode[] = NONE): RichNode => {
     const children = nested.length === 0 ? [content] : [content, group(nested)];
@@ -48,8 +48,10 @@ export function toBlockNote(document: RichNode, newId: () => string): RichNode {
     element(GROUP, NO_ATTRS, blocks.flatMap(containers), blocks[0]?.where);
 
   const { content } = document;
-  // Release 0.2 showed a BlockNote document as one embedded group, and callers may still write that back.
-  if (content.length === 1 && isBlockNote(document)) return document;
+  if (content.length === 1 && isBlockNote(document)) {
+    const hint = 'Write its blocks as Markdown, or the whole document with the format "prosemirror".';
+    throw invalidContent(content[0]!.where, `the document is one embedded ${GROUP}`, hint);
+  }
   return element("doc", NO_ATTRS, [group(content.length > 0 ? content : [element("paragraph", NO_ATTRS, NONE)])]);
 }
 
