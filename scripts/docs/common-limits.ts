@@ -171,7 +171,6 @@ export const COMMON_LIMITS: Readonly<Record<string, readonly (readonly [what: st
       "`changes` of one document's conflicts",
       "{CHANGES_CHARACTERS_MAX} characters, computed on {PREVIEW_BYTES_MAX} of copies",
     ],
-    ["Versions per document that keep late typing", "{LATE_VERSIONS_MAX}"],
   ],
   Loading: [
     ["Duration of a [`load`](loading.md) call", "{LOAD_TIMEOUT_MS}, and as long in the queue"],

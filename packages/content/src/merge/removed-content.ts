@@ -19,11 +19,9 @@ import {
 import type { IdSet } from "../model/id-sets.ts";
 import { descendantsOf, findItem, itemsIn, parentOf, typeIn } from "../model/items.ts";
 import type { SharedType } from "../model/items.ts";
-import { unitsOf } from "../model/units.ts";
 import type { KnownDeletions } from "./author-deletions.ts";
 import { DeletedContext } from "./deleted-context.ts";
 import { applyLocally } from "./derived-edit.ts";
-import { judgeWords } from "./late-words.ts";
 import type { Role } from "./late-words.ts";
 
 /** Encoded sets of Yjs ids. */
@@ -62,8 +60,6 @@ export interface RestoredBlocks {
   readonly late: LateContent;
   /** The part of an update that the document lacks. Undefined if it would bring back a deleted format or attribute. */
   toMerge(update: Uint8Array): { readonly update: Uint8Array; readonly stateVector: Uint8Array } | undefined;
-  /** The current state with the late edits in their blocks, and without the older words that they may have replaced. */
-  toKeep(): Uint8Array;
 }
 
 const NONE = idSetOf([]);
@@ -121,7 +117,6 @@ export function restoreBlocks(
   };
   const deletions = difference(union(byAuthors, difference(byAware, inside)), idSetOf(blocks.flatMap(withAncestors)));
   applyLocally(doc, [deletionOf(deletions)]);
-  const current = (): Y.Doc => loadDoc([...earlier, ...later], new Uint8Array(), { gc: true });
   const old = items.filter(({ id }) => !Y.isDeleted(added, id));
   return {
     late: {
@@ -132,18 +127,10 @@ export function restoreBlocks(
       roleOf,
     },
     toMerge(whole) {
-      const shown = current();
+      const shown = loadDoc([...earlier, ...later], new Uint8Array(), { gc: true });
       const stateVector = Y.encodeStateVector(shown);
       const update = Y.diffUpdate(whole, stateVector);
       return new DeletedContext(shown, old).isIn(update) ? undefined : { update, stateVector };
-    },
-    toKeep() {
-      const types = [...blocks, ...items].flatMap((item) => typeIn(item) ?? []);
-      const sequences = types.map((type) => unitsOf(type));
-      const { joined } = judgeWords(sequences, ({ id }) => roleOf(id));
-      doc.transact((transaction) => new DeletedContext(current(), old).removeFrom(transaction, blocks, added));
-      applyLocally(doc, [deletionOf(difference(joined, added))]);
-      return Y.encodeStateAsUpdate(doc);
     },
   };
 }

@@ -49,6 +49,7 @@ const ALLOWED_KEYS = [
   "keep_deleted",
   "pruned_through",
   "pruned_through_ms",
+  // Nothing reads these, but a giver may have them; see `removal-marks.ts`.
   "removed_after *",
   "scrub",
   "swept_through",

@@ -90,7 +90,7 @@ export function createBlocks({ name }) {
  * A site that is cut off types in a block, which this site moves. Then this site renames the document.
  *
  * Without `createBlocks`, each site creates a document of its own, and the typing does not follow the rename. It may then
- * never reach this site, which alone would keep it as a version, and is a conflict under the old name instead.
+ * never reach this site, and is a conflict under the old name.
  */
 export async function typeLateAndRename({ sites, peer, name, ledger }) {
   const far = sites.all.find((site) => site.isCut && site.peer !== peer)?.peer;
@@ -112,18 +112,16 @@ export async function typeLateAndRename({ sites, peer, name, ledger }) {
 }
 
 async function hasLateTyping(peer, name, late) {
-  const kept = (await peer.versions(name)).filter((version) => version.kept);
-  const docs = await Promise.all(kept.map(async ({ id }) => (await peer.openVersion(name, id)).doc));
-  const texts = [
-    (await peer.show(name))?.state === "alive" ? (await peer.read(name, MARKDOWN)).content : "",
-    ...docs.map((doc) => doc.getXmlFragment("default").toJSON()),
-  ];
-  return texts.some((text) => text.includes(late));
+  if ((await peer.show(name))?.state !== "alive") return false;
+  return (await peer.read(name, MARKDOWN)).content.includes(late) || listsLateTyping(peer, name);
 }
 
 async function hasStayedBehind(peer, name) {
-  if ((await peer.show(name))?.state !== "deleted") return false;
-  return (await peer.conflicts({ name })).some(({ kind, text }) => kind === "orphaned" && text === " Late");
+  return (await peer.show(name))?.state === "deleted" && listsLateTyping(peer, name);
+}
+
+async function listsLateTyping(peer, name) {
+  return (await peer.conflicts({ name })).some(({ text }) => text.includes(" Late"));
 }
 
 async function keepsValues(peer, name, values) {

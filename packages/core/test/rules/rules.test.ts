@@ -144,7 +144,6 @@ describe("a peer with a rule", () => {
     await user.send((doc) => doc.getXmlFragment("default").get(0).get(0).insert(8, " wine"));
     await settle(peer);
     expect([await contentOf(peer, NAME), await textsOf(peer, NAME)]).toEqual([moved, [" wine"]]);
-    expect(peer.status().problems).toMatchObject([{ part: "kept" }]);
   });
 
   it.each([

@@ -10,8 +10,6 @@ export const CONFLICT_BYTES_FREE = 16 * 1024;
 export const CONFLICT_BYTES_PER_BYTE = 32;
 /** The longest pause before the version of the losing side is replaced. It starts at a second, and doubles each time. */
 export const SURPLUS_PAUSE_MAX_MS = 3_600_000;
-/** Versions per document that repeat the late typing in its conflicts. The other versions stay free for its users. */
-export const LATE_VERSIONS_MAX = 80;
 
 /** The pause between a change and its examination, in which further changes gather. */
 export const SEARCH_DELAY_MS = 500;

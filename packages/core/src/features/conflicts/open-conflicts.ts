@@ -40,8 +40,8 @@ export interface OpenConflict {
   readonly isFormer?: boolean;
 }
 
-/** The label of the versions that hold late typing. Release 0.3.0 marks them in no other way. */
-export const LATE_LABEL = "Edits in blocks that a write had moved or deleted";
+/** Stored versions that hold late typing may have only this label to say so, and no `conflict`. */
+const LATE_LABEL = "Edits in blocks that a write had moved or deleted";
 
 const FORMER = { kind: "deleted", isFormer: true } as const;
 

@@ -261,7 +261,7 @@ export class PeerContent {
     options: SourceOptions,
     onCommitted: () => void,
   ): Promise<WriteResult | undefined> {
-    const [{ writer, store }, { base }, { signal }] = [this.#parts, request, options];
+    const [{ writer }, { base }, { signal }] = [this.#parts, request, options];
     signal?.throwIfAborted();
     const { root, others, warnings, changed, ownClient, incarnation, stateVector, madeOn } = answer;
     const { update = EMPTY_UPDATE, ends, removal, repeatBase, conflicts = [] } = answer;
@@ -281,7 +281,6 @@ export class PeerContent {
       await Promise.all(conflicts.map((write) => writer.merge(write, { by: "peer", copies: 0 }, name)));
     }
     this.#parts.assertOpen();
-    if (removal !== undefined) store.removalMark(name).write(removal.after);
     const own = changed && base === undefined ? ends : undefined;
     const wantsTransition = options.wantsTransition === true && changed && answer.bringsVersion !== true;
     const edit = {

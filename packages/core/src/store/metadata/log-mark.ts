@@ -11,8 +11,7 @@ export class LogMark {
     connection: Connection,
     key:
       | `${"authors" | "lineage" | "conflicts" | "files" | "swept" | "searched" | "attributed"}_through`
-      | "recording_from"
-      | `removed_after ${string}`,
+      | "recording_from",
   ) {
     this.#connection = connection;
     this.#key = key;

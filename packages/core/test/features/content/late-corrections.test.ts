@@ -1,6 +1,5 @@
 /** Late edits that replace or touch older words and values in content that a write has moved. */
 import { KEPT_RANGES_MAX } from "@yarrow/content/src/limits.ts";
-import { read } from "@yarrow/content/test/editor.ts";
 import { LONG } from "@yarrow/testing/rounds";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import * as Y from "yjs";
@@ -187,15 +186,12 @@ it("[EDT300] a correction of a word that was typed after the write's base is a c
   expect(await result()).toEqual(["Give it 10 mg until Monday.", ["us"]]);
 });
 
-it("[EDT300] neither a retry of the write nor the kept version joins a correction to the old word", async () => {
-  const { name, change, send, result } = await start();
+it("[EDT300] a retry of the write joins no correction to the old word", async () => {
+  const { change, send, result } = await start();
   const retry = await change();
   await send(there, CORRECTION);
   await retry();
   expect(await result()).toEqual([DOSE, ["25"]]);
-  const kept = await here.keptEdits({ prefix: name });
-  const texts = await Promise.all(kept.map(async ({ id }) => read((await here.openVersion(name, id)).doc)));
-  expect(texts.map((text) => /^Give \d+/m.exec(text)[0]).sort()).toEqual(["Give 2", "Give 25"]);
 });
 
 it("[EDT300] corrections in a block that the write has deleted stay apart", async () => {

@@ -1,13 +1,16 @@
 /** Edits that reach a peer after a write has moved or deleted their block. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import Database from "better-sqlite3";
 import { encodeIdSet } from "@yarrow/content/src/model/id-sets.ts";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import { LONG } from "@yarrow/testing/rounds";
 import { LateEdits } from "../../../src/features/content/late-edits.ts";
 import { openCaches } from "../../caches.ts";
-import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../../peers.ts";
-import { offlineUser } from "../conflicts/outage.ts";
-import { comment, copyOf, mention, node, paragraph, read, shown, text } from "@yarrow/content/test/editor.ts";
+import { rootsEqual, settle, startLine, startPeer, temporaryFolder, until } from "../../peers.ts";
+import { offlineUser, textsOf } from "../conflicts/outage.ts";
+import { comment, copyOf, mention, node, paragraph, shown, text } from "@yarrow/content/test/editor.ts";
 
 const MARKDOWN = { format: "markdown" };
 const [OLD, MOVED] = ["One day.\n\nTwo.\n\nThree.\n\nFour.", "Two.\n\nThree.\n\nFour.\n\nOne day."];
@@ -32,13 +35,6 @@ async function start(options?) {
   return { peer, user, send, write };
 }
 
-async function keptText(peer) {
-  await until(async () => (await peer.keptEdits()).length > 0);
-  const [{ id }, ...more] = await peer.keptEdits();
-  expect(more).toEqual([]);
-  return read((await peer.openVersion("a", id)).doc).trim();
-}
-
 describe("typing that arrives after its block has moved", () => {
   it("[EDT1] [EDT8] follows the block, however often more of it arrives", LONG, async () => {
     const { peer, send, write } = await start();
@@ -48,7 +44,7 @@ describe("typing that arrives after its block has moved", () => {
     await expect.poll(() => contentOf(peer)).toBe(`${MOVED} Early`);
     await send(" and late");
     await expect.poll(() => contentOf(peer)).toBe(`${MOVED} Early and late`);
-    expect(await peer.keptEdits()).toEqual([]);
+    expect(await peer.conflicts()).toEqual([]);
   });
 
   it("[EDT1] is merged with typing that arrived between the read and the write", async () => {
@@ -87,31 +83,29 @@ describe("typing that arrives after its block has moved", () => {
     await until(() => rootsEqual([here, there]));
   });
 
-  it("[EDT8] is kept as a version and reported after a restart", LONG, async () => {
+  it("[EDT8] is a conflict after a restart, and adds no version", LONG, async () => {
     const data = temporaryFolder();
     const { peer, send, write } = await start({ data });
     await write(MOVED);
     await peer.close();
     const restarted = await startPeer({ data });
-    const events = [];
-    restarted.on("kept", ({ name }) => events.push(name));
     await send(" Late", restarted);
-    expect(await keptText(restarted)).toBe(`One day. Late\n\n${MOVED}`);
-    expect([events, await contentOf(restarted)]).toEqual([["a"], MOVED]);
-    await restarted.restoreVersion("a", (await restarted.keptEdits())[0].id);
-    expect(await contentOf(restarted)).toBe(`One day. Late\n\n${MOVED}`);
+    await settle(restarted);
+    expect([await textsOf(restarted), await contentOf(restarted)]).toEqual([[" Late"], MOVED]);
+    expect(await restarted.versions("a")).toEqual([]);
+    await restarted.restoreConflict("a", (await restarted.conflicts())[0].id);
+    expect(await contentOf(restarted)).toBe(`${MOVED} Late`);
   });
 
-  it("[EDT8] is kept as a version if the peer stops as soon as it has arrived", async () => {
+  it("[EDT8] is merged or a conflict if the peer stops as soon as it has arrived", async () => {
     const data = temporaryFolder();
     const { peer, send, write } = await start({ data });
     await write(MOVED);
     await send(" Late");
     await peer.close();
     const restarted = await startPeer({ data });
-    await until(async () => (await restarted.keptEdits()).length > 0 || (await contentOf(restarted)) !== MOVED);
-    const isMerged = (await contentOf(restarted)) !== MOVED;
-    expect(isMerged ? await contentOf(restarted) : await keptText(restarted)).toContain("One day. Late");
+    await settle(restarted);
+    expect([await contentOf(restarted), ...(await textsOf(restarted))].join("")).toBe(`${MOVED} Late`);
   });
 
   it("[EDT8] does not double the typing of another offline user at the same place", async () => {
@@ -123,40 +117,68 @@ describe("typing that arrives after its block has moved", () => {
     await send(" Tim");
     await expect.poll(() => contentOf(peer)).toBe(`${MOVED} Tim`);
     await peer.importUpdate("a", Y.encodeStateAsUpdate(other));
-    await until(async () => (await peer.keptEdits()).length > 0 || (await contentOf(peer)).includes("Uma"));
+    await settle(peer);
     expect(await contentOf(peer)).toBe(`${MOVED} Tim`);
-    expect(await keptText(peer)).toContain("One day. Uma");
+    expect(await textsOf(peer)).toEqual([" Uma"]);
   });
 
-  it("[EDT8] is kept as a version each of 25 times", LONG, async () => {
-    const { peer, send, write } = await start();
-    await write(MOVED);
-    await write("Two.\n\nOne day.\n\nThree.\n\nFour.");
-    for (let count = 1; count <= 25; count++) {
-      await send(` late${count}`);
-      await expect.poll(() => peer.keptEdits()).toHaveLength(count);
-    }
-  });
-
-  it("[EDT8] is kept as a version if the block has moved twice", async () => {
+  it("[EDT8] is a conflict if the block has moved twice", async () => {
     const { peer, send, write } = await start();
     const again = "Two.\n\nOne day.\n\nThree.\n\nFour.";
     await write(MOVED);
     await write(again);
     await send(" Late");
-    expect([await keptText(peer), await contentOf(peer)]).toEqual([`One day. Late\n\n${again}`, again]);
+    await settle(peer);
+    expect([await textsOf(peer), await contentOf(peer)]).toEqual([[" Late"], again]);
   });
 });
 
+describe("a stored version that repeats the late typing of a conflict", () => {
+  const STATES = JSON.parse(readFileSync(new URL("stored-late-typing.json", import.meta.url), "utf8"));
+
+  async function startWithVersion() {
+    const peer = await startPeer();
+    for (const { name, state } of STATES)
+      await peer.importState(name, { ...state, update: Buffer.from(state.update, "base64") });
+    await settle(peer);
+    return peer;
+  }
+
+  it("[EDT8] is listed and restored", async () => {
+    const peer = await startWithVersion();
+    const versions = await peer.versions("a");
+    expect(versions).toMatchObject([{ label: "Edits in blocks that a write had moved or deleted", kept: true }]);
+    await peer.restoreVersion("a", versions[0].id);
+    expect(await contentOf(peer)).toContain("One day. Late");
+  });
+
+  it("[EDT8] is no second conflict, and goes when the conflict is resolved", async () => {
+    const peer = await startWithVersion();
+    const conflicts = await peer.conflicts();
+    expect(conflicts).toMatchObject([{ kind: "orphaned", text: " Late" }]);
+    await peer.restoreConflict("a", conflicts[0].id);
+    expect(await contentOf(peer)).toContain("One day. Late");
+    expect(await peer.versions("a")).toEqual([]);
+  });
+});
+
+it("a start deletes the stored rows about writes that removed blocks", async () => {
+  const data = temporaryFolder();
+  await (await startPeer({ data })).close();
+  const file = join(data, "yarrow.db");
+  const before = new Database(file);
+  before.exec(`INSERT INTO meta VALUES ('removal:1', '{"name":"a","after":1}'), ('removed_after 1', '1')`);
+  before.close();
+  await (await startPeer({ data })).close();
+  const after = new Database(file);
+  const keys = after.prepare("SELECT key FROM meta WHERE key GLOB 'remov*'").all();
+  after.close();
+  expect(keys).toEqual([]);
+});
+
 describe("typing that arrives after its block has moved and its document was renamed", () => {
-  const LATE = `One day. Late\n\n${MOVED}`;
-  const keptBy = async (peer) => {
-    const versions = (await peer.keptEdits()).map(async ({ name, id }) => [
-      name,
-      read((await peer.openVersion(name, id)).doc).trim(),
-    ]);
-    return (await Promise.all(versions)).sort(([left], [right]) => left.localeCompare(right));
-  };
+  const LATE = " Late";
+  const listedBy = async (peer) => (await peer.conflicts()).map(({ name, text }) => [name, text]);
   const typeIn = async (peer, name, words) => {
     await using user = await peer.open(name);
     firstText(user.doc).insert(firstText(user.doc).length, words);
@@ -187,7 +209,7 @@ describe("typing that arrives after its block has moved and its document was ren
     await typeIn(there, "a", " Late");
     await rename(here, there);
     await here.pauseLinks(false);
-    await expect.poll(() => keptBy(there)).toEqual([["z", LATE]]);
+    await expect.poll(() => listedBy(there)).toEqual([["z", LATE]]);
     expect((await here.read("z", MARKDOWN)).content.trim()).toBe(MOVED);
   });
 
@@ -203,8 +225,7 @@ describe("typing that arrives after its block has moved and its document was ren
       await here.rename("a", "z");
       await there.importUpdate("a", typedInto(update));
       await here.pauseLinks(false);
-      await expect.poll(() => keptBy(there)).toEqual([["z", LATE]]);
-      await expect.poll(() => there.conflicts()).toMatchObject([{ name: "z", text: " Late" }]);
+      await expect.poll(() => listedBy(there)).toEqual([["z", LATE]]);
     },
   );
 
@@ -229,7 +250,7 @@ describe("typing that arrives after its block has moved and its document was ren
     await there.rename("a", "c");
     await typeIn(there, "c", " Late");
     await here.pauseLinks(false);
-    await expect.poll(() => keptBy(there)).toEqual([["c", LATE]]);
+    await expect.poll(() => listedBy(there)).toEqual([["c", LATE]]);
   });
 
   it("[EDT8] is kept if the site of the write has deleted the document that the other renamed", LONG, async () => {
@@ -246,7 +267,7 @@ describe("typing that arrives after its block has moved and its document was ren
     await there.rename("a", "z");
     await typeIn(there, "z", " Late");
     await here.pauseLinks(false);
-    await expect.poll(() => keptBy(there)).toEqual([["z", LATE]]);
+    await expect.poll(() => listedBy(there)).toEqual([["z", LATE]]);
   });
 
   it("[EDT8] is kept if the document has its first name again", async () => {
@@ -255,7 +276,7 @@ describe("typing that arrives after its block has moved and its document was ren
     await here.rename("a", "b");
     await here.rename("b", "a");
     await here.pauseLinks(false);
-    await expect.poll(() => keptBy(there)).toEqual([["a", LATE]]);
+    await expect.poll(() => listedBy(there)).toEqual([["a", LATE]]);
   });
 
   it("[EDT8] is rescued if the rename follows it at once", async () => {
@@ -263,8 +284,8 @@ describe("typing that arrives after its block has moved and its document was ren
     await write(MOVED);
     await send(" Late");
     await peer.rename("a", "z");
-    const texts = async () => JSON.stringify([await keptBy(peer), (await peer.read("z", MARKDOWN)).content]);
-    await expect.poll(texts).toContain("One day. Late");
+    const texts = async () => JSON.stringify([await listedBy(peer), (await peer.read("z", MARKDOWN)).content]);
+    await expect.poll(texts).toContain(LATE);
   });
 
   it("[EDT8] is kept each time more of it arrives, also after a restart", LONG, async () => {
@@ -278,12 +299,11 @@ describe("typing that arrives after its block has moved and its document was ren
       return to.importUpdate("z", Y.encodeStateAsUpdate(user, before));
     };
     await send(peer, " Late");
-    await expect.poll(() => keptBy(peer)).toEqual([["z", LATE]]);
+    await expect.poll(() => listedBy(peer)).toEqual([["z", LATE]]);
     await peer.close();
     const restarted = await startPeer({ data });
     await send(restarted, "r");
-    await expect.poll(() => keptBy(restarted)).toContainEqual(["z", LATE.replace("Late", "Later")]);
-    expect(await keptBy(restarted)).toHaveLength(2);
+    await expect.poll(() => listedBy(restarted)).toEqual([["z", " Later"]]);
   });
 });
 
@@ -301,10 +321,10 @@ describe("late typing in a block with deleted content", () => {
     "other items": [node("bulletList", [item(paragraph("secret"), node("bulletList", [item(paragraph("offer"))]))])],
   };
   const readable = async (peer, name) => {
-    const versions = (await peer.versions(name)).map(({ id }) => peer.openVersion(name, id));
-    const docs = (await Promise.all(versions)).map(({ doc }) => doc);
-    for (const doc of docs) shown(doc).check();
-    return Buffer.concat([(await peer.show(name)).update, ...docs.map((doc) => Y.encodeStateAsUpdate(doc))]).toString();
+    const [{ update }, doc] = [await peer.show(name), new Y.Doc()];
+    Y.applyUpdate(doc, update);
+    shown(doc).check();
+    return Buffer.from(update).toString() + JSON.stringify(await peer.conflicts({ name }));
   };
 
   it.each(["a", "z"])("[EDT9] brings none of it back under the name %s", LONG, async (last) => {
