@@ -1,8 +1,9 @@
 /**
- * Tells the array elements of API writes and imports from those of devices, Yjs clients and earlier releases.
+ * Tells the array elements of API writes and imports from those of devices and Yjs clients, which have no mark.
+ * A stored write may lack its mark too.
  *
  * A mark is one deleted position under a client id that follows from the writer's, so it replicates with the edit.
- * Every release leaves such positions out when it derives the id of a later write.
+ * The id of a later write does not depend on such positions.
  */
 import { containerMarker } from "@yarrow/replica/content";
 import * as Y from "yjs";

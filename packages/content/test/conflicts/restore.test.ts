@@ -237,7 +237,7 @@ it("[CNF11] the second of two BlockNote pages that sites have begun under one na
   expect(open("BlockNote", [...log, update], 9).text()).toBe("OneTwo");
 });
 
-describe("findings with only the fields of release 0.4.0", () => {
+describe("findings without their optional fields", () => {
   const asOld = ({ place: { id, kind, root, route }, pieces, users, atMs }) => {
     const steps = route?.map((step) => ({ id: step.id, shape: step.shape, at: step.at, attributes: {} })) ?? null;
     return { place: { id, kind, root, route: steps }, pieces, users, atMs };

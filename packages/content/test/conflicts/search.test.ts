@@ -188,7 +188,7 @@ describe("typing in a text that another site has removed", () => {
 
 // Two releases that found different places for one conflict would restore its text twice.
 describe("the words by which hidden text finds its place", () => {
-  it("[CNT5] have the lengths of release 0.6.0", () => {
+  it("[CNT5] have their recorded lengths", () => {
     const clues = cluesFor("a".repeat(200), "b".repeat(200), "");
     expect(clues.flatMap(([before, , after]) => [before, after])).toEqual([64, 64, 20, 20]);
   });

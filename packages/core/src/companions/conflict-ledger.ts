@@ -41,7 +41,7 @@ export interface LedgerWrite {
 
 const LISTS = ["findings", "resolved"] as const;
 const PART = "conflicts";
-/** Origins in the name of a ledger. Earlier releases import only names of up to 100 characters. */
+/** Origins in the name of a ledger. The number is part of the stored name, and keeps it within 100 characters. */
 const ORIGINS_MAX = 7;
 
 export function isLedger(companion: string): boolean {

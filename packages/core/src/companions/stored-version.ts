@@ -27,7 +27,7 @@ export interface Description extends Omit<Version, "id" | "at" | "kept"> {
   /** If `incarnation` is 0, the incarnation that a rename has moved the version to, and the scope of its authors. */
   readonly holder?: Incarnation | undefined;
   readonly scope?: string | undefined;
-  /** The origins of the document that it belongs to. Absent before 0.4.0. */
+  /** The origins of the document that it belongs to. A stored version may lack them. */
   readonly origins?: readonly Origin[] | undefined;
   readonly kept?: boolean;
   /** Set if a rewrite saved it, and it has no edit since the previous load or rewrite. It gives way at the limits. */
@@ -64,7 +64,7 @@ interface VersionState {
   readonly update: Uint8Array;
   /** Kept edits that are not part of that state, because they depend on updates that it lacks. */
   readonly waiting: Uint8Array | undefined;
-  /** The content for which the version was kept. Undefined if a user saved it, or release 0.3.0 kept it. */
+  /** The content for which the version was kept. Undefined if a user saved it. A kept one may lack it too. */
   readonly unseen: readonly ClockRange[] | undefined;
 }
 

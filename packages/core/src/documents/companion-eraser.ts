@@ -1,6 +1,6 @@
 /**
  * Erases the companions of erased documents. Every writer does this for itself, because the peer that started the
- * erasure may not have had all companions, or may run a release that does not know them.
+ * erasure may not have had all companions.
  */
 import { lastErasure } from "@yarrow/protocol";
 import { isReservedName } from "@yarrow/replica";

@@ -26,7 +26,7 @@ export function copyContent({ parts, deleteSet, purpose, keepDeleted }: CopyWork
   return prepareSeed(withoutUnusedFormats(visible), MERGED_LIMITS);
 }
 
-/** Concurrent edits and earlier releases can leave the URL of a removed link in a text. */
+/** A text can still hold the URL of a removed link, for example after concurrent edits. */
 function withoutUnusedFormats(update: Uint8Array): Uint8Array {
   const doc = loadDoc([update], new Uint8Array(), { gc: true });
   const parents = new Set([...doc.store.clients.values()].flat().map((struct) => (struct as Partial<Y.Item>).parent));

@@ -73,8 +73,8 @@ export interface Reach {
 }
 
 /**
- * The document's state before the erasure. `erased` means that at most traces remained, left by an interrupted erasure
- * or an earlier release.
+ * The document's state before the erasure. `erased` means that at most traces remained, left by an erasure that
+ * was incomplete.
  */
 export type ErasedState = "alive" | "deleted" | "erased";
 
@@ -182,7 +182,7 @@ export class Erasures {
     if (incarnation === lastErasure(incarnation)) {
       if (expects !== undefined && expects !== "")
         throw new YarrowError("YARROW_DOCUMENT_CHANGED", `${name}: the document has already been erased`);
-      // An earlier release erases only the name. A follower refuses this, and gets the records from a writer.
+      // A stored erasure may cover only the name. A follower refuses this, and gets the records from a writer.
       if (records.some((record) => store.readDocument(record) === undefined))
         await writer.delete({ by: "peer", name, incarnation, records }).catch(unlessFollower);
       await store.syncs.write(() => store.transaction(() => store.eraseBefore(id, incarnation)));

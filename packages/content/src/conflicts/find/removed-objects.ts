@@ -38,7 +38,7 @@ export function removedObjectsIn(rows: readonly Row[], schema: string | undefine
       // An element that is hidden itself comes back with its own conflict.
       if (typeIn(top) === undefined || !top!.deleted || (isHidden(top!) && top!.parentSub === null)) return undefined;
       splitAt(transaction, hidden, removed, inserted);
-      // Releases up to 0.6.0 do not mark the parts of a revert.
+      // A stored finding may be a part of a revert without saying so.
       const first = rangesOf(inserted).map((range) => findItem(doc, range.id))[0];
       if (first && isFragment(first)) return undefined;
       const isInserted = (item: Y.Item): boolean => Y.isDeleted(inserted, item.id);

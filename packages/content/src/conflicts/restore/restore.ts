@@ -76,7 +76,7 @@ function restoreWhole(
   const retry = (step: Step): Refusal | undefined =>
     restoreWhole(writer, { ...conflict, place: { ...place, route: place.route!.with(depth, step) } }, options, back);
   const isNamed = typeof top.at === "string" || (top.identity ?? top.alias) !== undefined;
-  // Releases up to 0.6.0 record no alias, and no id that is a shared text, but the history has them.
+  // A stored finding may lack the alias, or an id that is a shared text, but the history has them.
   const known = isNamed ? undefined : read();
   const value = known && treeValue(known);
   if (identityOf(value) !== NO_IDENTITY) return retry({ ...top, identity: identityOf(value) });

@@ -107,7 +107,7 @@ export function isOnlyBreakTags(html: string): boolean {
   return html.includes("<") && html.replaceAll(/<br\s*\/?>/gi, "").trim() === "";
 }
 
-/** Whether such tags are stored as the text of a paragraph, as a lossy import of release 0.11 stores them. */
+/** Whether such tags are stored as the text of a paragraph. */
 export function hasBreakTagsAsText({ type, content }: RichNode): boolean {
   if (type !== "paragraph") return content.some(hasBreakTagsAsText);
   return content.every(({ marks }) => marks.length === 0) && isOnlyBreakTags(content.map(({ text }) => text).join(""));

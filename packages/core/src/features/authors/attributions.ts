@@ -3,8 +3,8 @@
  * attributions of a document are lines of text in its ledger, a companion document, so they replicate and merge like
  * any other text.
  *
- * A line `@SCOPE` gives the scope of the attribution on the next line. Release 0.2.0 writes no such lines, and skips
- * them. A line `~` before both marks a summary, which releases before 0.4.0 read as an ordinary attribution.
+ * A line `@SCOPE` gives the scope of the attribution on the next line. A stored attribution may have no such
+ * line. A line `~` before both marks a summary.
  *
  * A deletion is attributed as one clock in the scope of its tombstone, where no content can have that clock.
  */
@@ -99,7 +99,7 @@ export function parseAttributions(text: string): Attribution[] {
   return parseEntries(text).map(({ attribution }) => attribution);
 }
 
-/** Skips lines that it does not understand, which a later release may write. */
+/** Skips lines that it does not understand, so that the format can be extended. */
 export function parseEntries(text: string): LedgerEntry[] {
   let end = 0;
   return text.split("\n").flatMap((line, index, lines) => {

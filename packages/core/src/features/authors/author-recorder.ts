@@ -4,7 +4,7 @@
  *
  * 1. The position in the log is stored only after the attributions before it. A crash therefore repeats attributions,
  *    which is harmless, and loses none.
- * 2. Recording starts at the end of the log when it is first enabled. Earlier releases logged the sender of an edit
+ * 2. Recording starts at the end of the log when it is first enabled. Older rows may name the sender of an edit
  *    even if another user had written it.
  * 3. A repair may lose attributions whose edits survive, and then moves the pruning watermark past every position. With
  *    such a position, or none, recording starts again where it first did, and adds only what the ledgers lack.

@@ -2,7 +2,7 @@
  * Replicates the state in which a document was deleted, once edits have arrived too late for it. Only the deleting site
  * has that state, and a restore must give the same result at every site.
  *
- * It is added to the kept version's companion, in a root that earlier releases do not read. So it moves, is backed up and
+ * It is added to the kept version's companion, in a root of its own. So it moves, is backed up and
  * is erased together with the version. A deletion does not say which peer made it. Every peer therefore adds its last state
  * if the deletion had seen all of it, and readers merge them.
  */

@@ -31,7 +31,7 @@ export function partsToRestore(
   if (version === undefined) return { parts };
   const kept = docOf(version);
   const removed = keptObjectsIn(kept);
-  // A version of release 0.3.0 does not say which of its text is new.
+  // A stored version may not say which of its text is new.
   if (version.unseen === undefined) {
     const shown = visibleText(doc);
     return { parts: parts.flatMap((part) => withoutShown(part, shown)), removed };

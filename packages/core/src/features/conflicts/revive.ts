@@ -31,7 +31,7 @@ export function revive(
   schema: string | undefined,
 ): Y.Doc | undefined {
   const [row, { incarnation }] = [store.readDocument(name)!, version];
-  // No peer sends the deleted state if it runs an earlier release, or if only the deleting device had that state.
+  // A kept version may lack the deleted state, for example if only the deleting device had it.
   const ownParts = (): Uint8Array[] =>
     isOfOwnDocument(store, name, version) ? readEnded(store, row, incarnation) : [];
   const deleted = Y.encodeStateAsUpdate(

@@ -28,7 +28,7 @@ export interface TrailingFilesParts {
 
 export class TrailingFiles implements Handler {
   readonly mark: LogMark;
-  /** Releases that stored no position left no receipts either. */
+  /** A database without a stored position has no receipts either. */
   readonly skipsPast = true;
   readonly due: DueNames;
   readonly #parts: TrailingFilesParts;

@@ -3,8 +3,8 @@
  * id, a follower would become a writer, the checks of origin, access and isolation would be off, and lost author
  * records could not be written again. Only a repair uses the values.
  *
- * The copy also names the peer's last start. If the database has a later one, a release that keeps no copy has run since,
- * and the copy may be outdated.
+ * The copy also names the peer's last start. If the database has a later one, that start has written no copy,
+ * and this one may be outdated.
  */
 import fs from "node:fs";
 import path from "node:path";
@@ -28,7 +28,7 @@ export const COPIED_KEYS = [
 
 /** The key of the last start's epoch. */
 export const BOOT_KEY = "boot";
-/** The key of the durability with which that start has written its log. It is only in the copy, since 0.7.0. */
+/** The key of the durability with which that start has written its log. Only the copy has it, and may lack it. */
 export const DURABILITY_KEY = "durability";
 /** Selects what the copy should contain. */
 export const SELECT_COPIED = `SELECT key, value FROM meta WHERE key IN ('${COPIED_KEYS.join("', '")}')

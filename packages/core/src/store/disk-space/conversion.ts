@@ -1,5 +1,5 @@
 /**
- * Converts the database of a release before 0.4.0, so that `file-shrinker.ts` can shrink it. That takes one VACUUM,
+ * Converts a database without incremental vacuum, so that `file-shrinker.ts` can shrink it. That takes one VACUUM,
  * which would block every writer, so it runs at startup. A crash rolls it back. A peer that cannot convert its database
  * runs without, and tries again at its next start.
  */

@@ -1,7 +1,7 @@
 /**
  * The changes of fences within an incarnation. The log has no row for them, because its readers would take one for an
  * edit or a deletion, but the archive needs them. Each gets a sequence of its own, so that a position in the log covers
- * them too, and is pruned with the log. They are kept in `meta`, where earlier releases ignore them.
+ * them too, and is pruned with the log. They are kept in `meta`.
  */
 import type { ArrivalRow, ArrivalSequence, DocumentRow } from "@yarrow/replica";
 import type { Connection } from "../connections/connection.ts";

@@ -1,6 +1,6 @@
 /**
- * The list of present and former neighbours, as one row of `meta` for each. Earlier releases ignore these rows, and a
- * damaged one costs only its own entry.
+ * The list of present and former neighbours, as one row of `meta` for each. A damaged row costs
+ * only its own entry.
  */
 import type { PeerId } from "@yarrow/protocol";
 import type { Neighbour, NeighbourStore } from "@yarrow/replica";

@@ -35,7 +35,7 @@ export class ScrubSchedule {
   /** The page at which to resume. Undefined once the end of the file is reached. */
   #from: PageNumber | undefined;
   #isDue = false;
-  /** False if only releases without scrubbing have used this folder. */
+  /** False if the database has no record of scrubbing yet. */
   #isMarked: boolean;
   /** Pages that were written or freed after they had been scrubbed. */
   readonly #again = new Set<PageNumber>();

@@ -22,8 +22,8 @@ export class OpenMark {
   }
 
   /**
-   * Whether the latest start did not shut down cleanly. The epoch is compared, because a release that ignores the flag
-   * may have run since.
+   * Whether the latest start did not shut down cleanly. The epoch is compared, because the database may record a
+   * later start that left the flag alone.
    */
   standsFor(boots: readonly BootRow[]): boolean {
     const last = boots.at(-1);

@@ -1,7 +1,7 @@
 /**
  * A file beside a large database with what a start would otherwise compute from every document: the branches of the set
  * tree, and the tallies and zone map of the document table. All of it is derived, so the file may be missing, damaged
- * or of any age. It is not in the database, so that backups, repairs and earlier releases never carry it along.
+ * or of any age. It is not in the database, so that backups and repairs never carry it along.
  *
  * 1. A clean stop *seals* the cache with the database's last start and its file's identity, size and times. Any program
  *    that writes or replaces the database breaks the seal.
