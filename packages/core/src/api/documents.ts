@@ -134,15 +134,15 @@ export interface EraseReport {
    */
   readonly archive: { readonly url: string; readonly objects: number | undefined } | undefined;
   /**
-   * The other known peers. `told`: the peer erases the document too. `older`: it runs a release that only deletes the
-   * document. `away`: it erases the document when it next connects.
+   * The other known peers. `told`: the peer erases the document too. `away`: it erases the document when it next
+   * connects.
    */
   readonly peers: readonly {
     readonly peerId: PeerId | undefined;
     /** The name that it last told, if any. */
     readonly name?: string | undefined;
     readonly url: string | undefined;
-    readonly state: "told" | "older" | "away";
+    readonly state: "told" | "away";
   }[];
   /** The known backups, and files of `yarrow repair --keep`, that may contain the document. They are not modified. */
   readonly backups: readonly string[];

@@ -197,10 +197,8 @@ export const documentRoutes = {
           name: z.string().optional(),
           url: z.string().nullable(),
           state: z
-            .enum(["told", "older", "away"])
-            .describe(
-              "told: it erases the document too. older: its release only deletes it. away: it erases it when it next connects.",
-            ),
+            .enum(["told", "away"])
+            .describe("told: it erases the document too. away: it erases it when it next connects."),
         }),
       ),
       backups: list(z.string()).describe(
