@@ -2,17 +2,17 @@
  * The differential test: runs one corpus against two packed releases, and fails on each result that differs.
  * `compare/README.md` explains it.
  */
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { assertionsChangedSince } from "./compare/assertions.ts";
 import { checkClaims, claims } from "./compare/claims.ts";
 import type { Correction } from "./compare/claims.ts";
-import { CORRECTIONS, PREVIOUS } from "./compare/corrections.ts";
+import { CORRECTIONS } from "./compare/corrections.ts";
 import { commandsOf, compareExamples } from "./compare/manual.ts";
-import { MissingCommitError, findCommit, installRelease, packRelease } from "./compare/releases.ts";
-import type { Installed } from "./compare/releases.ts";
+import { MissingCommitError, PREVIOUS, findCommit, installRelease, packRelease } from "./releases.ts";
+import type { Installed } from "./releases.ts";
 import { SCENARIOS, compareScenario } from "./compare/scenarios.ts";
 import type { Compared } from "./compare/scenarios.ts";
 
@@ -39,7 +39,9 @@ try {
 
 async function install(source: string): Promise<Installed> {
   const own = mkdtempSync(join(folder, "r"));
-  return installRelease(await packRelease(source === "previous" ? PREVIOUS.commit : source, own), own);
+  const release = await installRelease(await packRelease(source === "previous" ? PREVIOUS.commit : source, own), own);
+  cpSync(join(import.meta.dirname, "compare/corpus"), release.project, { recursive: true });
+  return release;
 }
 
 async function compare(releases: readonly [Installed, Installed]): Promise<void> {

@@ -6,7 +6,7 @@ import { cpSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writ
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { installRelease, packRelease } from "./compare/releases.ts";
+import { installRelease, packRelease } from "./releases.ts";
 import { run } from "@yarrow/testing/run";
 
 const [source, ...others] = process.argv.slice(2);
@@ -17,10 +17,8 @@ if (source === undefined || others.length > 0) {
 const folder = mkdtempSync(join(tmpdir(), "yarrow-stored-"));
 try {
   const { project, version } = await installRelease(await packRelease(source, folder), folder);
-  // The program uses helpers of the corpus, so both keep their relative places.
-  for (const part of ["stored-data", "compare/corpus"])
-    cpSync(join(import.meta.dirname, part), join(project, part), { recursive: true });
-  await run([process.execPath, "stored-data/write.mjs"], project);
+  cpSync(join(import.meta.dirname, "stored-data"), join(project, "stored-data"), { recursive: true });
+  await run([process.execPath, "stored-data/write/main.mjs"], project);
   const target = join(import.meta.dirname, "stored-data", version);
   mkdirSync(target, { recursive: true });
   for (const file of readdirSync(join(project, "out")))

@@ -2,7 +2,8 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { changedAssertions } from "./assertions.ts";
 import { checkClaims, claims } from "./claims.ts";
-import { CORRECTIONS, PREVIOUS } from "./corrections.ts";
+import { CORRECTIONS } from "./corrections.ts";
+import { PREVIOUS } from "../releases.ts";
 import { FIXED, RANDOM, differences, judge } from "./outcomes.ts";
 
 /** Each word is a round, and each of its letters an outcome. */

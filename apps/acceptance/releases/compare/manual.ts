@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { examplesOfManual, typeCheckExamples } from "../../manual/examples.ts";
 import type { Verdict } from "./outcomes.ts";
-import type { Installed } from "./releases.ts";
+import type { Installed } from "../releases.ts";
 import type { Compared } from "./scenarios.ts";
 
 /** Most examples are fragments that a strict compiler rejects in any release, so only new errors count. */

@@ -7,7 +7,7 @@ import { text } from "node:stream/consumers";
 import { LIMIT_MS } from "@yarrow/testing/run";
 import { FIXED, RANDOM, judge } from "./outcomes.ts";
 import type { Plan, Sample, Verdict } from "./outcomes.ts";
-import type { Installed } from "./releases.ts";
+import type { Installed } from "../releases.ts";
 
 /** By `FILE/EXPORT` in the corpus, longest first. */
 export const SCENARIOS: Readonly<Record<string, Plan>> = {

@@ -1,11 +1,11 @@
-/** Restores the archives that earlier releases have written with `apps/acceptance/releases/stored-data/archive.mjs`. */
+/** Restores the archives that earlier releases have written with `write/archive.mjs`. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { pathToFileURL } from "node:url";
 import { deserialize } from "node:v8";
 import { expect, test } from "vitest";
-import { PREVIOUS } from "../compare/corrections.ts";
+import { PREVIOUS } from "../releases.ts";
 import { readStored, releasesWith } from "./stored.ts";
 import { restoreArchive, summarizeArchive, verifyArchive } from "@yarrow/core";
 import { startPeer, temporaryFolder } from "@yarrow/core/test/peers.ts";

@@ -1,6 +1,6 @@
 /**
- * Opens the stores that earlier releases have written with `apps/acceptance/releases/stored-data/write.mjs`, which have unsent work of every
- * kind. It uses only the client's public interface, so it holds whatever becomes of the stored format.
+ * Opens the stores that earlier releases have written with `write/main.mjs`, which have unsent work of every kind.
+ * It uses only the client's public interface, so it holds whatever becomes of the stored format.
  */
 import { join } from "node:path";
 import { text } from "node:stream/consumers";

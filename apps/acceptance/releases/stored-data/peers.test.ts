@@ -1,9 +1,9 @@
-/** Opens the databases and backups that earlier releases have written with `apps/acceptance/releases/stored-data/write.mjs`. */
+/** Opens the databases and backups that earlier releases have written with `write/main.mjs`. */
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { isSince, releasesWith, unpackStored } from "./stored.ts";
-import { PREVIOUS } from "../compare/corrections.ts";
+import { PREVIOUS } from "../releases.ts";
 import { sweep } from "@yarrow/testing/rounds";
 import { restoreBackup } from "@yarrow/core";
 import { settle, startPeer, temporaryFolder } from "@yarrow/core/test/peers.ts";

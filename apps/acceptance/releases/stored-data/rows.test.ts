@@ -1,8 +1,8 @@
-/** Opens the peers and tables that earlier releases have written with `apps/acceptance/releases/stored-data/wiki.mjs`. */
+/** Opens the peers and tables that earlier releases have written with `write/wiki.mjs`. */
 import { join } from "node:path";
 import { deserialize } from "node:v8";
 import { describe, expect, it } from "vitest";
-import { hooksOf } from "../compare/corpus/table.mjs";
+import { hooksOf } from "./write/table.mjs";
 import { startPeer, temporaryFolder } from "@yarrow/core/test/peers.ts";
 import { readStored, releasesWith, unpackStored } from "./stored.ts";
 

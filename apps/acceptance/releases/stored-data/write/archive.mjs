@@ -1,6 +1,6 @@
 /**
  * Writes an archive whose snapshot has dropped an overwritten value, and whose log continues after that snapshot.
- * `apps/acceptance/releases/stored-data/archives.test.ts` says what must become of it.
+ * `../archives.test.ts` says what must become of it.
  *
  * A snapshot drops only content that has left the history window, so the first writes come from a process whose clock is
  * behind. The peer then starts its maintenance after two minutes.
@@ -12,7 +12,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { serialize } from "node:v8";
 import { summarizeArchive } from "@yarrow/core";
-import { settle, site } from "../compare/corpus/sites.mjs";
+import { settle, site } from "./sites.mjs";
 
 const DAY_MS = 24 * 3_600_000;
 const EARLIER_CLOCK = `const now = Date.now; Date.now = () => now() - ${3 * DAY_MS};`;

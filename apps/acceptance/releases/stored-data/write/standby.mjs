@@ -1,12 +1,11 @@
 /**
  * Writes the database of a standby whose search marks cover a race between two connected editors.
- * `apps/acceptance/releases/stored-data/peers.test.ts` says what must become of it.
+ * `../peers.test.ts` says what must become of it.
  */
 import { copyFileSync } from "node:fs";
 import { WebsocketProvider } from "y-websocket";
 import * as Y from "yjs";
-import { until } from "../compare/corpus/observe.mjs";
-import { settle, site } from "../compare/corpus/sites.mjs";
+import { settle, site, until } from "./sites.mjs";
 
 export async function writeStandby() {
   const primary = await site("primary");

@@ -15,15 +15,18 @@ export interface Packed {
 
 export interface Installed extends Packed {
   readonly version: string;
-  /** A project in which `@yarrow/core` is this release, with a copy of the corpus. */
+  /** A project in which `@yarrow/core` is this release. */
   readonly project: string;
 }
 
+/** The last release. Its peers, its clients and the examples of its manual must work with the working tree. */
+export const PREVIOUS = { version: "0.15.0", commit: "6e79d06e481ee1621925a4ad43f4ecdba82d7442" };
+
 export class MissingCommitError extends Error {}
 
-const root = fileURLToPath(new URL("../../../..", import.meta.url));
+const root = fileURLToPath(new URL("../../..", import.meta.url));
 const CACHE = join(process.env["XDG_CACHE_HOME"] ?? join(homedir(), ".cache"), "yarrow-ci", "releases");
-/** What the corpus and the examples import. Both releases get the version that this workspace has installed. */
+/** What the writers of stored data and the manual's examples import. Each release gets the version that this workspace has installed. */
 const LIBRARIES = ["@types/node", "@types/react", "fake-indexeddb", "react", "y-websocket", "yjs"];
 
 /** `source` is a commit, a packed file, or `.` for the working tree, which is packed into `folder`. */
@@ -58,7 +61,6 @@ export async function installRelease(packed: Packed, folder: string): Promise<In
     await run(["npm", "install", "--ignore-scripts"], entry);
   });
   symlinkSync(join(installed, "node_modules"), join(folder, "node_modules"));
-  cpSync(join(import.meta.dirname, "corpus"), project, { recursive: true });
   return { ...packed, version, project };
 }
 

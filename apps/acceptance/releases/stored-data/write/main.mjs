@@ -1,6 +1,6 @@
 /**
  * Writes stored data with the installed release, into `out/`. Each device has synced with the office, and has then done
- * every kind of work offline. `apps/acceptance/releases/stored-data/devices.test.ts` says what must become of it.
+ * every kind of work offline. `../devices.test.ts` says what must become of it.
  */
 import "fake-indexeddb/auto";
 import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
@@ -12,10 +12,9 @@ import { addFile, uploads } from "@yarrow/core/client/files";
 import * as outboxes from "@yarrow/core/client/outbox";
 import manifest from "@yarrow/core/package.json" with { type: "json" };
 import * as Y from "yjs";
-import { until } from "../compare/corpus/observe.mjs";
-import { authorize, editAs, lineTo, settle, site, sitesWithConflicts } from "../compare/corpus/sites.mjs";
+import { saveIndexedDb } from "../indexed-db.mjs";
 import { writeArchive } from "./archive.mjs";
-import { saveIndexedDb } from "./indexed-db.mjs";
+import { authorize, editAs, lineTo, settle, site, sitesWithConflicts, until } from "./sites.mjs";
 import { writeStandby } from "./standby.mjs";
 import { writeDeletions, writeWiki } from "./wiki.mjs";
 

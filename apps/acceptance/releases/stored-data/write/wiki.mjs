@@ -1,11 +1,11 @@
 /**
  * Writes a peer that has the `store` hook, and its application's table, with rows in each state that the peer remembers.
- * `apps/acceptance/releases/stored-data/rows.test.ts` says what must become of them.
+ * `../rows.test.ts` says what must become of them.
  */
 import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { serialize } from "node:v8";
-import { settle, site } from "../compare/corpus/sites.mjs";
-import { hooksOf } from "../compare/corpus/table.mjs";
+import { settle, site } from "./sites.mjs";
+import { hooksOf } from "./table.mjs";
 
 const MARKDOWN = { format: "markdown" };
 
