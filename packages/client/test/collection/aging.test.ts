@@ -1,4 +1,4 @@
-/** A store that remembers many lists: what its use costs, how they expire, and how it is shared with release 0.12.0. */
+/** A store that remembers many lists: what its use costs, how they expire, and how two releases share it. */
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { LONG } from "@yarrow/testing/rounds";
@@ -24,7 +24,7 @@ async function startShop(backend) {
   return device;
 }
 
-/** Stores lists without rows, as 0.12.0 does. */
+/** Stores lists without rows, in the layout that has all selections in one map. */
 function remember({ inStore }, selections, prefixes = []) {
   return inStore(async ({ rows, complete }) => {
     const map = (await rows.get(1)) ?? new Map();
@@ -156,10 +156,10 @@ describe.each(BACKENDS.slice(0, 2))("%s", (_, create) => {
     expect(await device.readOffline(CURRENT, "lines/", { old: true })).toEqual({ loaded: false, names: [] });
   });
 
-  describe("beside 0.12.0", () => {
+  describe("beside the previous release", () => {
     const ORDERS = [
-      { name: "the new release", loads: CURRENT, other: PREVIOUS },
-      { name: "0.12.0", loads: PREVIOUS, other: CURRENT },
+      { name: "the current release", loads: CURRENT, other: PREVIOUS },
+      { name: "the previous release", loads: PREVIOUS, other: CURRENT },
     ];
 
     it.each(ORDERS)("[COL99] a selection of $name keeps a row that the other writes", async ({ loads, other }) => {
@@ -212,7 +212,7 @@ describe.each(BACKENDS.slice(0, 2))("%s", (_, create) => {
       expect(await device.readOffline(loads, "lines/", A)).toEqual(ALL_OF_A);
     });
 
-    it("[COL99] an open selection stores its rows again after 0.12.0 has let them expire", async () => {
+    it("[COL99] an open selection stores its rows again after the other has let them expire", async () => {
       const device = await startShop(create());
       const lines = await device.openPage(CURRENT).open("lines/", A);
       device.pass(31 * DAY_MS);

@@ -1,7 +1,6 @@
 /** The fault test of a device's storage; see README.md. */
 import { describe, expect, it } from "vitest";
 import { LONG, seeds } from "@yarrow/testing/rounds";
-import { PREVIOUS_RELEASE } from "../previous-release.ts";
 import { BACK_ENDS } from "./back-ends.ts";
 import { Device } from "./device.ts";
 import { runSteps } from "./steps.ts";
@@ -63,7 +62,7 @@ it("[WEB122] a page with only an outbox sends or reports an earlier visit's work
   expect(device.ledger.owed()).toHaveLength(4);
 });
 
-it.each(["current", PREVIOUS_RELEASE])(
+it.each(["current", "previous"])(
   "[WEB122] a page of the %s client that is killed just after a clearing owes no file",
   async (release) => {
     const device = await new Device().start(BACK_ENDS.IndexedDB());

@@ -103,7 +103,6 @@ export class Page {
 
   addFile(name, repeats): void {
     const change = this.#add("file", name);
-    change.epoch = this.#device.ledger.epoch;
     change.content = change.word.repeat(repeats);
     change.id = this.runtime.yarrow.addFile(this.client, name, new File([change.content], change.word));
   }
@@ -127,8 +126,6 @@ export class Page {
   /** Whether the page says that the change is in the store. Typing has no promise, so only the state tells. */
   callsStored(change): boolean {
     if (this.status !== "running" || !this.storage.isQuiet || !change.holders.has(this)) return false;
-    // That release goes on calling a file stored after a clearing, until it has read the store again.
-    if (change.kind === "file" && this.release === "0.12.0" && change.epoch !== this.#device.ledger.epoch) return false;
     // Another page has no bytes to store again.
     if (change.kind === "file")
       return change.maker === this && this.uploads.state.pending.some(({ id, stored }) => id === change.id && stored);

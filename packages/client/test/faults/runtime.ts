@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { compileFunction } from "node:vm";
 import { buildSync } from "esbuild";
 import * as Y from "yjs";
-import { PREVIOUS_RELEASE, previousSource } from "../previous-release.ts";
+import { previousSource } from "../previous-release.ts";
 
 const MODULES = ["index", "collection", "files", "outbox", "storage/indexed-db"];
 const NEVER = new Promise(() => {});
@@ -27,7 +27,7 @@ export function loadClient(replaced, events: EventTarget, release = "current") {
   const scope = { ...globals, module, require: () => Y };
   scope.globalThis = new Proxy(globals, { get: (own, name) => (name in own ? own[name] : globalThis[name]) });
   scope.window = scope.globalThis;
-  const source = release === PREVIOUS_RELEASE ? previousSource : currentSource;
+  const source = release === "previous" ? previousSource : currentSource;
   loaders[release] ??= compileFunction(source(), Object.keys(scope), { filename: `client-${release}.js` });
   loaders[release](...Object.values(scope));
   return module.exports;

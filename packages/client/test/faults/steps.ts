@@ -1,6 +1,5 @@
 /** What the users, the storage and the network do to a device in a random run. */
 import { Random } from "@yarrow/core/test/faults/random.ts";
-import { PREVIOUS_RELEASE } from "../previous-release.ts";
 import { ACCIDENTS } from "./accidents.ts";
 import { SHELVES, USERS } from "./device.ts";
 import { FAULTS } from "./faulty-storage.ts";
@@ -61,7 +60,7 @@ export async function runSteps(device, seed) {
     const random = choices.fork();
     let roll = choices.next() * TOTAL_WEIGHT;
     const [, perform] = STEP_KINDS.find(([weight]) => (roll -= weight) < 0);
-    device.release = aging.chance(0.3) ? PREVIOUS_RELEASE : "current";
+    device.release = aging.chance(0.3) ? "previous" : "current";
     const page = random.pick(activePages(device)) ?? openPage({ device, random });
     for (const [chance, age] of AGING_KINDS) {
       const own = aging.fork();

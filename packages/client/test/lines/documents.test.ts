@@ -78,7 +78,7 @@ describe.each(sweep(TRANSPORTS))("over %s", (transport) => {
     expect(line.down.bytes).toBeLessThan(1.2 * 3_000_000);
   });
 
-  it("[LINE340] the client of an earlier release stays connected during a paste and its echo", LONG, async () => {
+  it("[LINE340] the client of the previous release stays connected during a paste and its echo", LONG, async () => {
     const { peer, until } = await startRow();
     const line = await Line.to(peer, options);
     const client = loadPrevious().connect({ peers: [line.url], token: tokenFor(HOUR_MS) });

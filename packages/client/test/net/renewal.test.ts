@@ -10,7 +10,6 @@ import { outbox } from "../../src/outbox.ts";
 import { EXPIRED_REPEATS } from "../../src/wire/limits.ts";
 import { TRANSPORTS, openConnected, startClient, storedText, textOf, useTransport } from "../clients.ts";
 import { put, stored } from "../collection/collections.ts";
-import { loadPrevious } from "../previous-release.ts";
 
 const HOUR_MS = 3_600_000;
 const NAME = "team/note";
@@ -130,19 +129,6 @@ describe("a document", () => {
       ["session-closed", "ann", true],
       ["session-opened", "cid", true],
     ]);
-  });
-
-  it("[AUT100] of an earlier release's client reconnects with a new token", LONG, async () => {
-    const peer = await startPeer({ authorize });
-    const client = loadPrevious().connect({ peers: [peer.url], token: () => tokenFor(1_500) });
-    onTestFinished(() => client.close());
-    const opened = vi.fn<() => void>();
-    peer.on("session-opened", opened);
-    const note = client.open("note");
-    await until(() => opened.mock.calls.length > 1);
-    textOf(note).insert(0, "a");
-    await note.saved();
-    expect(await storedText(peer)).toBe("a");
   });
 });
 

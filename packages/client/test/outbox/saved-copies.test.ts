@@ -5,7 +5,7 @@ import { until } from "@yarrow/core/test/peers.ts";
 import { UnsentDocuments } from "../../src/outbox/documents.ts";
 import { browserStorage } from "../../src/storage/indexed-db.ts";
 import { storedText, textOf } from "../clients.ts";
-import { CURRENT, PREVIOUS, startDevice } from "../storage/aging.ts";
+import { CURRENT, startDevice } from "../storage/aging.ts";
 
 useIndexedDb();
 
@@ -30,17 +30,21 @@ async function type(client, name, text) {
   return note;
 }
 
-/** Saves all documents with one release, and leaves an unsent edit of the last one with another. */
-async function startBrowser(saves, edits) {
+/** Saves all documents, and leaves an unsent edit of the last one. With `isMarkStale`, its copy still seems saved. */
+async function startBrowser({ isMarkStale = false } = {}) {
   // With this id, no two of the copies share a mark.
   const device = await startDevice(browserStorage, "ann");
   await CURRENT.connect({ peers: [], offline: "ann" }).logout();
-  const first = device.openPage(saves).client;
+  const first = device.openPage(CURRENT).client;
   for (const name of NAMES) await (await type(first, name, "saved")).saved();
   first.close();
-  const second = device.openPage(edits, { isOnline: false }).client;
+  await until(() => NAMES.every((name) => browserStorage.seemsSettled(first.offline + name)));
+  const marksOfSaved = new Map(marks);
+  const second = device.openPage(CURRENT, { isOnline: false }).client;
   await type(second, "z", "un");
   second.close();
+  await until(() => !browserStorage.seemsSettled(second.offline + "z"));
+  if (isMarkStale) for (const [key, mark] of marksOfSaved) marks.set(key, mark);
   return device;
 }
 
@@ -60,7 +64,7 @@ function openHeld(device, names, isOnline = true) {
 const listed = ({ state }) => state.items.map(({ name }) => name);
 
 it("[WEB191] the outbox sends the unsent document and is loaded before it reads the saved ones", async () => {
-  const device = await startBrowser(CURRENT, CURRENT);
+  const device = await startBrowser();
   const { client, release, opened } = openHeld(device, ["a", "b", "c"]);
   const box = CURRENT.outbox(client);
   await expect.poll(() => storedText(device.peer, "z")).toBe("unsaved");
@@ -71,7 +75,7 @@ it("[WEB191] the outbox sends the unsent document and is loaded before it reads 
 });
 
 it("[WEB191] sendOfflineEdits sends the unsent document first, and resolves after the others", async () => {
-  const device = await startBrowser(CURRENT, CURRENT);
+  const device = await startBrowser();
   const { client, release, opened } = openHeld(device, ["a", "b", "c"]);
   const resolved = vi.fn<() => void>();
   const sent = CURRENT.sendOfflineEdits(client).then(resolved);
@@ -82,8 +86,9 @@ it("[WEB191] sendOfflineEdits sends the unsent document first, and resolves afte
   await sent;
 });
 
-it("[WEB191] loaded waits for the copies of 0.12.0, but only in the first page", async () => {
-  const device = await startBrowser(PREVIOUS, PREVIOUS);
+it("[WEB191] loaded waits for copies without marks, but only in the first page", async () => {
+  const device = await startBrowser();
+  marks.clear();
   for (const held of [[], ["a", "b", "c"]]) {
     const { client, release } = openHeld(device, held, false);
     const box = CURRENT.outbox(client);
@@ -95,7 +100,7 @@ it("[WEB191] loaded waits for the copies of 0.12.0, but only in the first page",
 });
 
 it("[WEB191] an edit removes the mark that an earlier transaction is about to set, and a logout removes all", async () => {
-  const { client } = (await startBrowser(CURRENT, CURRENT)).openPage(CURRENT);
+  const { client } = (await startBrowser()).openPage(CURRENT);
   const database = await browserStorage.open(`${client.offline}a`, {}, vi.fn(), () => false);
   await Promise.all([
     database.transact(["updates"], "default", async ({ updates }, transaction) => {
@@ -109,9 +114,9 @@ it("[WEB191] an edit removes the mark that an earlier transaction is about to se
   expect(marks).toEqual(new Map());
 });
 
-describe("an edit of 0.12.0 in a copy that seems saved", () => {
+describe("an edit in a copy that seems saved", () => {
   it("[WEB191] keeps the outbox from being saved, and is read first by the next page", async () => {
-    const device = await startBrowser(CURRENT, PREVIOUS);
+    const device = await startBrowser({ isMarkStale: true });
     const { client, release } = openHeld(device, ["z"], false);
     const box = CURRENT.outbox(client);
     const saved = vi.fn<() => void>();
@@ -132,7 +137,7 @@ describe("an edit of 0.12.0 in a copy that seems saved", () => {
   });
 
   it("[WEB191] keeps the outbox from being saved if another scan fails during the first", async () => {
-    const device = await startBrowser(CURRENT, PREVIOUS);
+    const device = await startBrowser({ isMarkStale: true });
     const { client } = device.openPage(CURRENT, { isOnline: false });
     const documents = new UnsentDocuments(client, () => {});
     const loaded = documents.load();
@@ -143,7 +148,7 @@ describe("an edit of 0.12.0 in a copy that seems saved", () => {
   });
 
   it("[WEB191] is sent by sendOfflineEdits", async () => {
-    const device = await startBrowser(CURRENT, PREVIOUS);
+    const device = await startBrowser({ isMarkStale: true });
     await CURRENT.sendOfflineEdits(device.openPage(CURRENT).client);
     await expect.poll(() => storedText(device.peer, "z")).toBe("unsaved");
   });

@@ -1,4 +1,4 @@
-/** Test helpers: a device whose date can be moved, whose storage traffic is counted, and whose pages can be of 0.12.0. */
+/** Test helpers: a device with a movable date and counted storage traffic, whose pages can be of the previous release. */
 import { serialize } from "node:v8";
 import { onTestFinished, vi } from "vitest";
 import { startPeer, until } from "@yarrow/core/test/peers.ts";

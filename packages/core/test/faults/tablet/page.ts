@@ -1,4 +1,4 @@
-/** The application in each tab. `yarrow` has the exports of one release of the client, and 0.4.0 has no outbox. */
+/** The application in each tab. `yarrow` has the exports of one release of the client. */
 
 /** Functions of the test. `claim` takes the id of a tab, its own work, and the items that its outbox lists. */
 declare const fetchToken: () => Promise<string>;
@@ -6,21 +6,21 @@ declare const claim: (tab: number, words: string[], items: object[]) => Promise<
 
 export function startPage(yarrow, { id, peers }) {
   const client = yarrow.connect({ peers, offline: "ann", token: () => fetchToken() });
-  const box = yarrow.outbox?.(client);
+  const box = yarrow.outbox(client);
   const opened = new Map();
   const words = [];
   const hold = (key, open) => opened.get(key) ?? opened.set(key, open()).get(key);
   const note = (name) => hold(name, () => client.open(name));
   const jobs = () => hold("jobs/", () => yarrow.collection(client, "jobs/"));
   const report = () => {
-    const { saved, loaded, items } = box?.state ?? {};
+    const { saved, loaded, items } = box.state;
     if (saved || loaded) void claim(id, [...words], saved ? [] : items.map(({ kind, name }) => ({ kind, name })));
   };
-  box?.subscribe(report);
+  box.subscribe(report);
   const did = (word) => {
     words.push(word);
     // `saved` must turn false at once, but a list that is not empty may follow in a microtask.
-    if (box?.state.saved) report();
+    if (box.state.saved) report();
     else queueMicrotask(report);
   };
 
@@ -47,7 +47,7 @@ export function startPage(yarrow, { id, peers }) {
       did(word);
       await when(yarrow.uploads(client), ({ pending }) => pending.every(({ stored }) => stored));
     },
-    /** Resolves when everything is loaded and saved, which needs no outbox. */
+    /** Resolves when everything is loaded and saved. */
     async openAll(names) {
       for (const one of [jobs(), ...names.map(note)]) await when(one, ({ loaded, saved }) => loaded && saved);
       await yarrow.uploads(client).saved();
@@ -58,7 +58,7 @@ export function startPage(yarrow, { id, peers }) {
       opened.clear();
     },
     saved: () => box.saved(),
-    state: () => JSON.stringify(box?.state, (_key, value) => (value instanceof Error ? value.message : value)),
+    state: () => JSON.stringify(box.state, (_key, value) => (value instanceof Error ? value.message : value)),
   };
 }
 

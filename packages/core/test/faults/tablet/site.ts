@@ -1,27 +1,21 @@
-/** Serves the page with today's client at `/current`, and with the bundles of earlier releases at `/VERSION`. */
+/** Serves the page with today's client at `/current`, and with that of the previous release at `/previous`. */
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
-import { gunzipSync } from "node:zlib";
 import { build } from "esbuild";
+import { previousSource } from "@yarrow/client/test/previous-release.ts";
 
-const released = (version) =>
-  String(
-    gunzipSync(
-      readFileSync(new URL(import.meta.resolve(`@yarrow/acceptance/releases/daemons/${version}/client.js.gz`))),
-    ),
-  );
 const CURRENT = ["index", "collection", "files", "outbox"].map(
   (entry) => `export * from "@yarrow/client/src/${entry}.ts";`,
 );
+const PREVIOUS = [
+  'import * as Y from "yjs";',
+  "const bundle = {};",
+  `((module, require) => {${previousSource()}})(bundle, () => Y);`,
+  "export const { addFile, collection, connect, outbox, uploads } = bundle.exports;",
+];
 
 export async function serveSite() {
-  const clients = {
-    "/current": CURRENT.join("\n"),
-    "/0.4.0": released("0.4.0"),
-    "/0.5.0": released("0.5.0"),
-    "/0.6.0": released("0.6.0"),
-  };
+  const clients = { "/current": CURRENT.join("\n"), "/previous": PREVIOUS.join("\n") };
   const files = new Map();
   for (const [path, client] of Object.entries(clients)) {
     const stdin = { contents: `${client}\nexport * from "./page.ts";`, resolveDir: import.meta.dirname };

@@ -60,8 +60,6 @@ export async function runSteps(tablet, seed) {
     await sleep(choices.between(0, PAUSE_MS_MAX));
   }
   await tablet.heal();
-  // A tab of 0.4.0 may stay open beside the one that has an outbox.
-  if (tablet.tabs.every(({ release }) => release !== "current")) await tablet.load(0);
 }
 
 function expire({ tokens, peers }, isRenewed) {

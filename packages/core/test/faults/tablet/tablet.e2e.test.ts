@@ -33,32 +33,29 @@ async function workOffline(tablet) {
 }
 
 it.each(SEEDS)("[FLT3] whenever the outbox says saved, a peer has everything (TEST_SEEDS=%i)", async (seed) => {
-  const tablet = await startTablet(seed % 2 === 0 ? "0.4.0" : "current");
+  const tablet = await startTablet(seed % 2 === 0 ? "previous" : "current");
   await runSteps(tablet, seed);
   expect(await tablet.verify()).toEqual([]);
 });
 
-it.each(["0.4.0", "0.5.0", "0.6.0"])(
-  "[FLT3] [STO38] the client of %s syncs with today's peers, and the outbox sends what it left unsent",
-  async (release) => {
-    const tablet = await startTablet(release);
-    await workOffline(tablet);
-    await tablet.heal();
-    for (const tab of [0, 1]) await tablet.call(tab, "openAll", NOTES);
-    expect(await tablet.verify()).toEqual([]);
+it("[FLT3] [STO38] the previous client syncs with today's peers, and today's outbox sends what it left", async () => {
+  const tablet = await startTablet("previous");
+  await workOffline(tablet);
+  await tablet.heal();
+  for (const tab of [0, 1]) await tablet.call(tab, "openAll", NOTES);
+  expect(await tablet.verify()).toEqual([]);
 
-    await workOffline(tablet);
-    for (const tab of [0, 1]) await tablet.load(tab);
-    await tablet.heal();
-    expect(await tablet.verify()).toEqual([]);
-  },
-);
+  await workOffline(tablet);
+  for (const tab of [0, 1]) await tablet.load(tab);
+  await tablet.heal();
+  expect(await tablet.verify()).toEqual([]);
+});
 
 it("[FLT3] the checks find each kind of work that a page wrongly calls saved", async () => {
-  const tablet = await startTablet("0.4.0");
+  const tablet = await startTablet("current");
   await workOffline(tablet);
-  await tablet.tabs[0].page.evaluate("void (app.saved = () => {})");
-  await tablet.askSaved(0);
+  for (const { page } of tablet.tabs)
+    await page.evaluate(`void Object.assign(app, { saved() {}, state: () => '{ "saved": true }' })`);
   const kinds = (await tablet.verify()).map((violation) => violation.split(":")[0]);
   expect(kinds).toEqual([...Array(6).fill("not saved"), ...Array(6).fill("lost")]);
 });

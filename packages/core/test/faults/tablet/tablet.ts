@@ -109,8 +109,7 @@ export class Tablet {
 
   /** Every outbox must empty by itself. Both peers must then have all work exactly once, nothing else, and no conflict. */
   async verify() {
-    for (const [index, { release }] of this.tabs.entries()) {
-      if (release !== "current") continue;
+    for (const index of this.tabs.keys()) {
       const state = () => this.call(index, "state");
       const isSaved = async () => JSON.parse(await state()).saved && (await this.askSaved(index));
       await waitUntil(`tab ${index} is saved`, isSaved).catch(async () =>
