@@ -4,7 +4,6 @@ import type { Workspace } from "../tidy/workspace.ts";
 import { apiPages, missingComments } from "./api.ts";
 import { commandsPage } from "./commands.ts";
 import { errorsPage } from "./errors.ts";
-import { exportsReport } from "./exports.ts";
 import { httpPage } from "./http.ts";
 import { limitsPage } from "./limits.ts";
 import { llmsText } from "./llms.ts";
@@ -24,9 +23,7 @@ export async function referencePages(workspace: Workspace): Promise<ReadonlyMap<
   const byPath = new Map<string, string>(
     Object.entries(pages).map(([name, text]) => [`docs/reference/${name}.md`, text]),
   );
-  return byPath
-    .set("apps/acceptance/releases/exports/exports.md", exportsReport(workspace))
-    .set("llms.txt", llmsText(workspace));
+  return byPath.set("llms.txt", llmsText(workspace));
 }
 
 /** The house rule that generated pages are up to date. It is not in `tidy/rules.ts` because it is asynchronous. */

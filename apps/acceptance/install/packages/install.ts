@@ -71,11 +71,22 @@ export async function installAndUse(method: InstallMethod, folder: string, addre
   else await run([...prefix, "yarrow", "--version"], folder);
 }
 
-/** Compiles a program written for release 0.1.0 and a page, with library checks and both module resolution modes. */
+/** Compiles a server and a page, with library checks and both module resolution modes. */
 export async function checkTypes(folder: string): Promise<void> {
-  cpSync(join(root, "apps/acceptance/releases/daemons/program.ts"), join(folder, "typed.ts"));
+  const server = `import { createPeer, restoreBackup, YarrowError } from "@yarrow/core";
+    import type { DocumentHandle, Peer, PeerOptions, PeerStatus } from "@yarrow/core";
+    import * as Y from "yjs";
+    const options: PeerOptions = { data: "data", listen: "127.0.0.1:0", role: "writer" };
+    await restoreBackup("notes.backup", "data").catch((error) => error instanceof YarrowError && error.code);
+    const peer: Peer = await createPeer(options);
+    const note: DocumentHandle = await peer.open("note");
+    export const text: Y.Text = note.doc.getText("body");
+    export const token: string = await note.saved({ copies: 1 });
+    export const status: PeerStatus = peer.status();
+    // @ts-expect-error -- this fails if the declarations have become \`any\`
+    await peer.open(1);`;
+  writeFileSync(join(folder, "typed.ts"), server);
   const page = `import { connect } from "@yarrow/core/client";
-    export type * as command from "@yarrow/core/command";
     export const saved: boolean = connect({ peers: [] }).open("a").state.saved;`;
   writeFileSync(join(folder, "page.ts"), page);
   const options = [

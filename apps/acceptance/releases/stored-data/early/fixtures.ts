@@ -1,4 +1,7 @@
-/** Reads the files that a release has produced, and unpacks them below `folder`. */
+/**
+ * Reads the files of an early release, and unpacks them below `folder`. Each of these releases has its own scene, which
+ * its test describes, and `holds.json` has what that release itself read from them.
+ */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
@@ -12,7 +15,6 @@ export function fixturesOf(release, folder) {
     return path;
   };
   return {
-    released: JSON.parse(read("interface.json")),
     held: JSON.parse(read("holds.json")),
     unpack,
     folderOf: (site, name) => dirname(unpack(`${site}.db`, `${name}/yarrow.db`)),

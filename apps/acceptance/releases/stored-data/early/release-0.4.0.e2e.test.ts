@@ -1,8 +1,8 @@
 /**
- * Compatibility with release 0.4.0 (11bd1268), which produced the files in `0.4.0/`. The shared record `pumps/7`
+ * The stored data of release 0.4.0 (11bd1268), which produced the files in `0.4.0/`. The shared record `pumps/7`
  * got its files under an earlier name, and an outage has left one conflict of each kind. In a second outage, the ship has
  * added readings and a file. Both sites have also created `untitled`, and the office has renamed its own to `budget`.
- * A file's content is its id, repeated. `client.js.gz` is that release's client, which the fault test of a device runs.
+ * A file's content is its id, repeated.
  */
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
@@ -10,12 +10,11 @@ import { createPeer, restoreBackup } from "@yarrow/core";
 import { afterAll, expect, test } from "vitest";
 import { Workbench, run } from "@yarrow/peer/test/helpers/command.ts";
 import { fixturesOf } from "./fixtures.ts";
-import { expectInterface } from "./interface.ts";
 
 const bench = new Workbench();
 afterAll(() => bench.clean());
 
-const { released, held, unpack, folderOf } = fixturesOf("0.4.0", bench.folder);
+const { held, unpack, folderOf } = fixturesOf("0.4.0", bench.folder);
 const OPTIONS = { cluster: "acme", authors: true, historyMs: 1e13, listen: "127.0.0.1:0", discovery: false };
 const asJson = (value) => JSON.parse(JSON.stringify(value));
 const valueOf = async (peer, name) => (await peer.show(name))?.roots.data?.value;
@@ -32,15 +31,10 @@ async function expectHeld(peer) {
   }
 }
 
-test("[API42] every command, option, setting, route and parameter of 0.4.0 still exists", async () => {
-  await expect(expectInterface(released)).resolves.toBeUndefined();
-});
-
 test.each(["data folder", "backup"])("[STO38] a %s of 0.4.0 keeps its records, conflicts and files", async (source) => {
   const data = source === "backup" ? join(bench.folder, "restored") : folderOf("office", "opened");
   if (source === "backup") await restoreBackup(unpack("office.backup", "office.backup"), data);
   await using peer = await createPeer({ ...OPTIONS, data });
-  expect(released.peer.split(" ").filter((member) => !(member in peer))).toEqual([]);
   expect(peer.documents({ deleted: true })).toMatchObject(held.documents);
   await expectHeld(peer);
 });

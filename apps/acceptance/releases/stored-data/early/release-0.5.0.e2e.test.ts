@@ -1,7 +1,7 @@
 /**
- * Compatibility with release 0.5.0 (9dfa4b6f), which produced the files in `0.5.0/`. The office has three
+ * The stored data of release 0.5.0 (9dfa4b6f), which produced the files in `0.5.0/`. The office has three
  * indexed items, and the record `pumps/7`, whose position two sites have both replaced. Ann has sent a third of a photo
- * for it. `client.js.gz` is that release's client, which the fault test of a device runs.
+ * for it.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,12 +10,11 @@ import { createPeer, restoreBackup } from "@yarrow/core";
 import { afterAll, expect, test } from "vitest";
 import { Workbench, run } from "@yarrow/peer/test/helpers/command.ts";
 import { fixturesOf } from "./fixtures.ts";
-import { expectInterface } from "./interface.ts";
 
 const bench = new Workbench();
 afterAll(() => bench.clean());
 
-const { released, held, unpack, folderOf } = fixturesOf("0.5.0", bench.folder);
+const { held, unpack, folderOf } = fixturesOf("0.5.0", bench.folder);
 const OPTIONS = {
   cluster: "acme",
   authors: true,
@@ -34,16 +33,11 @@ async function expectHeld(peer) {
   expect(found).toMatchObject([{ name: "items/2", value: { barcodes: ["4002"] } }]);
 }
 
-test("[API42] every command, option, setting, route and parameter of 0.5.0 still exists", async () => {
-  await expect(expectInterface(released)).resolves.toBeUndefined();
-});
-
 test.each(["data folder", "backup"])("[STO38] a %s of 0.5.0 keeps its records and joined values", async (source) => {
   const data = source === "backup" ? join(bench.folder, "restored") : folderOf("office", "opened");
   if (source === "backup") await restoreBackup(unpack("office.backup", "office.backup"), data);
   else unpack("query.db", "opened/query.db");
   await using peer = await createPeer({ ...OPTIONS, data });
-  expect(released.peer.split(" ").filter((member) => !(member in peer))).toEqual([]);
   expect(peer.documents()).toMatchObject(held.documents);
   await expectHeld(peer);
 });

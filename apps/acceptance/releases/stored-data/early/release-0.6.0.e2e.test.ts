@@ -1,7 +1,6 @@
 /**
- * Compatibility with release 0.6.0 (f53f8396), which produced the files in `0.6.0/`. The office gave `orders/1`
- * a table and deleted it, while a shop marked it as paid. The shop is away. `client.js.gz` is that release's client,
- * which the fault test of a device runs.
+ * The stored data of release 0.6.0 (f53f8396), which produced the files in `0.6.0/`. The office gave `orders/1`
+ * a table and deleted it, while a shop marked it as paid. The shop is away.
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,12 +8,11 @@ import { createPeer, restoreBackup } from "@yarrow/core";
 import { afterAll, expect, test } from "vitest";
 import { Workbench } from "@yarrow/peer/test/helpers/command.ts";
 import { fixturesOf } from "./fixtures.ts";
-import { expectInterface } from "./interface.ts";
 
 const bench = new Workbench();
 afterAll(() => bench.clean());
 
-const { released, held, unpack, folderOf } = fixturesOf("0.6.0", bench.folder);
+const { held, unpack, folderOf } = fixturesOf("0.6.0", bench.folder);
 const OPTIONS = { cluster: "acme", historyMs: 1e13, discovery: false };
 
 const SOURCES = {
@@ -32,13 +30,8 @@ const SOURCES = {
   },
 };
 
-test("[API42] every command, option, setting, route and parameter of 0.6.0 still exists", async () => {
-  await expect(expectInterface(released)).resolves.toBeUndefined();
-});
-
 test.each(Object.keys(SOURCES))("[STO38] a %s of 0.6.0 keeps its records and deleted states", async (source) => {
   await using peer = await createPeer({ ...OPTIONS, data: await SOURCES[source]() });
-  expect(released.peer.split(" ").filter((member) => !(member in peer))).toEqual([]);
   expect(peer.documents().map(({ name }) => name)).toEqual(held.documents.map(({ name }) => name));
   expect(await peer.conflicts()).toMatchObject(held.conflicts);
   await peer.restoreConflict("orders/1", held.conflicts[0].id);

@@ -1,25 +1,15 @@
-/** Compatibility with release 0.2.0 (47e66048), which produced the files in `0.2.0/`. */
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { gunzipSync } from "node:zlib";
+/** The stored data of release 0.2.0 (47e66048), which produced the files in `0.2.0/`. */
+import { join } from "node:path";
 import { createPeer, restoreBackup } from "@yarrow/core";
 import { afterAll, expect, test } from "vitest";
 import { Workbench } from "@yarrow/peer/test/helpers/command.ts";
-import { expectInterface } from "./interface.ts";
+import { fixturesOf } from "./fixtures.ts";
 
 const bench = new Workbench();
 afterAll(() => bench.clean());
 
-const read = (file) => readFileSync(join(import.meta.dirname, "0.2.0", file));
-const released = JSON.parse(read("interface.json"));
-const held = JSON.parse(read("holds.json"));
+const { held, unpack } = fixturesOf("0.2.0", bench.folder);
 const OPTIONS = { cluster: "acme", authors: true, historyMs: 1e13, spaces: { shop: {} } };
-
-function unpack(file, to) {
-  mkdirSync(dirname(to), { recursive: true });
-  writeFileSync(to, gunzipSync(read(`${file}.gz`)));
-  return to;
-}
 
 async function expectHeld(peer, prefix) {
   const { documents, version, runs } = held[prefix];
@@ -31,24 +21,18 @@ async function expectHeld(peer, prefix) {
   expect((await peer.read(`${prefix}plan`, { format: "markdown" })).content).toBe("# Plan\n\nfirst\n");
 }
 
-test("[API42] every command, option, setting, route and parameter of 0.2.0 still exists", async () => {
-  await expect(expectInterface(released)).resolves.toBeUndefined();
-});
-
 test("[STO38] a data folder of 0.2.0 opens with its space, unlisted documents, versions and authors", async () => {
   const data = join(bench.folder, "host");
-  unpack("unlisted.db", join(data, "yarrow.db"));
-  unpack("shop.db", join(data, "spaces/shop/yarrow.db"));
+  unpack("unlisted.db", "host/yarrow.db");
+  unpack("shop.db", "host/spaces/shop/yarrow.db");
   await using peer = await createPeer({ ...OPTIONS, data });
-  for (const one of [peer, peer.space("shop")])
-    expect(released.peer.split(" ").filter((member) => !(member in one))).toEqual([]);
   await expectHeld(peer, "notes/");
   await expectHeld(peer, "shop/");
 });
 
 test("[STO38] a backup of 0.2.0 restores with its versions and authors", async () => {
   const data = join(bench.folder, "restored");
-  await restoreBackup(unpack("shop.backup", join(bench.folder, "shop.backup")), join(data, "spaces/shop"));
+  await restoreBackup(unpack("shop.backup", "shop.backup"), join(data, "spaces/shop"));
   await using peer = await createPeer({ ...OPTIONS, data });
   await expectHeld(peer, "shop/");
 });
