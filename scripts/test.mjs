@@ -71,6 +71,7 @@ const pack = {
 };
 const stepsOfPackage = [
   { name: "packages", command: "node", args: ["apps/acceptance/install/packages.ts", packed, packedClient] },
+  { name: "previous manual", command: "node", args: ["apps/acceptance/releases/previous-manual.ts", packed] },
   {
     name: "previous release",
     command: "node",
