@@ -3,22 +3,21 @@
  * `../peers.test.ts` says what must become of it.
  */
 import { copyFileSync } from "node:fs";
-import { WebsocketProvider } from "y-websocket";
-import * as Y from "yjs";
+import { connect } from "@yarrow/core/client";
 import { settle, site, until } from "./sites.mjs";
 
 export async function writeStandby() {
   const primary = await site("primary");
   const standby = await site("standby", { role: "follower", peers: [primary.url] });
   await primary.writeRecords([{ name: "board", value: { owner: "nobody" } }]);
-  // Stock providers, because Yarrow's client reports a value that loses while it is unsaved.
-  const editors = ["ann", "bob"].map(
-    (token) => new WebsocketProvider(primary.url, "board", new Y.Doc(), { disableBc: true, params: { token } }),
-  );
-  await until(() => editors.every(({ synced }) => synced));
-  for (const [at, { doc }] of editors.entries()) doc.getMap("data").set("owner", `editor ${at}`);
-  await until(() => editors.every(({ doc }) => editors.every((other) => doc.store.clients.has(other.doc.clientID))));
-  for (const editor of editors) editor.destroy();
+  const clients = ["ann", "bob"].map((token) => connect({ peers: [primary.url], token }));
+  const boards = clients.map((client) => client.open("board"));
+  await until(() => boards.every(({ state }) => state.loaded && state.connection === "connected"));
+  // Edits that arrive just after a link has opened are examined.
+  await settle(primary, standby);
+  for (const [at, { doc }] of boards.entries()) doc.getMap("data").set("owner", `editor ${at}`);
+  await Promise.all(boards.map((board) => board.saved()));
+  for (const client of clients) client.close();
   await settle(primary, standby);
   if ((await primary.conflicts()).length > 0) throw new Error("the writer has listed the race");
 
