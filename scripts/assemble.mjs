@@ -14,7 +14,6 @@ import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 
 import { cp, rm } from "node:fs/promises";
 import { basename, dirname, isAbsolute, join, posix, relative, sep } from "node:path";
 import { fail, installOnly, programs, readManifest, root, run } from "./checkout.mjs";
-import { copyToEarlierPaths } from "./earlier-paths.mjs";
 
 /** The importable packages, by their name after `@yarrow/`. */
 const folders = {
@@ -102,7 +101,6 @@ async function assemble() {
   for (const file of ["alerts.yaml", "dashboard.json"])
     await cp(join(root, "apps/peer/deploy/chart/files", file), join(root, "lib/monitoring", file));
   mergeBillsOfMaterials(join(root, "lib"));
-  copyToEarlierPaths();
 }
 
 /** Writes one CycloneDX file with the libraries of all bundles. */

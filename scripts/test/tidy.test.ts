@@ -5,7 +5,6 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { llmsText } from "../docs/llms.ts";
 import { drawLayers } from "../tidy/layers.ts";
-import { RELEASED_PAGES } from "../tidy/released-pages.ts";
 import { judge } from "../tidy/rules.ts";
 import { readWorkspace } from "../tidy/workspace.ts";
 import type { Workspace } from "../tidy/workspace.ts";
@@ -18,7 +17,6 @@ const TIDY: Tree = {
   "pnpm-workspace.yaml": "catalog:\n  yjs: 13.0.0\n",
   "docs/internals/SPEC.md": "- **GOS1** A duplicate is dropped.\n",
   "docs/reference/errors.md": "### YARROW_TIMEOUT\n",
-  ...Object.fromEntries(RELEASED_PAGES.map(({ path, keeps = [] }) => [path, keeps.join("\n")])),
   ...pack("packages/protocol", { lib0: "1.0.0" }),
   "packages/protocol/src/index.ts": 'export { YarrowError } from "./error.ts";\nexport type * from "./message.ts";\n',
   "packages/protocol/src/error.ts": 'export type YarrowErrorCode = "YARROW_TIMEOUT";\nexport class YarrowError {}\n',
@@ -268,14 +266,6 @@ describe("the manual", () => {
       `llms.txt links to CONTRIBUTING.md; ${advice}`,
       `docs/page.md links to apps/examples/b.ts; ${advice}`,
       `docs/page.md links to docs/internals/SPEC.md; ${advice}`,
-    ]);
-  });
-
-  test("a page or title that a released message names must remain", () => {
-    const { "docs/QUERY.md": _query, ...rest } = TIDY;
-    expect(judgeOf("released pages", plantWhole({ ...rest, "docs/guides/kubernetes.md": "# Kubernetes\n" }))).toEqual([
-      "docs/QUERY.md is missing; users are sent there by an error and the help of 0.1.0",
-      `docs/guides/kubernetes.md lacks "# Run on Kubernetes"; users are sent there by the chart's values.yaml`,
     ]);
   });
 

@@ -4,7 +4,6 @@ import { layers } from "./layers.ts";
 import { links } from "./links.ts";
 import { onePackage } from "./one-package.ts";
 import { packedManual } from "./packed-manual.ts";
-import { releasedPages } from "./released-pages.ts";
 import { words } from "./words.ts";
 import type { Rule, Violation, Workspace } from "./workspace.ts";
 
@@ -13,7 +12,6 @@ const RULES: readonly { name: string; demand: string; rule: Rule }[] = [
   { name: "one package", demand: "the published package lists every dependency it needs", rule: onePackage },
   { name: "links", demand: "linked headings and named pages exist", rule: links },
   { name: "packed manual", demand: "the package contains every file that its pages link to", rule: packedManual },
-  { name: "released pages", demand: "pages and titles that released programs name remain", rule: releasedPages },
   { name: "error codes", demand: "each code is documented and tested", rule: errorCodes },
   { name: "spec", demand: "each rule is named in a test title", rule: spec },
   { name: "words", demand: "no unfinished-work markers or machine-specific paths", rule: words },

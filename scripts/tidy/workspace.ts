@@ -63,8 +63,6 @@ export interface Workspace {
 
 const ROOTS = ["packages", "apps", "scripts", "docs", ".ci"];
 const IGNORED_FOLDERS = new Set(["node_modules", "dist", ".next", ".temp", "coverage", "test-results"]);
-/** See `earlier-paths.mjs`. */
-const PACKED_COPIES = "apps/notes";
 const TEXT = /\.(?:ts|tsx|js|mjs|cjs|json|yaml|yml|md|html|css|sh|py)$|^(?:run|LICENSE|llms\.txt)$/;
 const MODULE = /\.(?:ts|tsx|js|mjs)$/;
 
@@ -145,7 +143,7 @@ function walk(root: string, folder: string): string[] {
   if (!existsSync(join(root, folder))) return [];
   return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
     const path = relative(root, join(root, folder, entry.name)).replaceAll(sep, "/");
-    if (entry.isDirectory()) return IGNORED_FOLDERS.has(entry.name) || path === PACKED_COPIES ? [] : walk(root, path);
+    if (entry.isDirectory()) return IGNORED_FOLDERS.has(entry.name) ? [] : walk(root, path);
     return entry.isFile() && TEXT.test(entry.name) ? [path] : [];
   });
 }

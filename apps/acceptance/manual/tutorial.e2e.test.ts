@@ -22,11 +22,6 @@ test("the tutorial has fewer than 60 lines of JavaScript, and installs every pac
   expect(installed).toEqual(expect.arrayContaining(imported));
 });
 
-test("the tutorial keeps the anchors of earlier releases", () => {
-  for (const anchor of ["2-start-two-peers", "3-write-the-server", "4-write-the-page", "5-run-it"])
-    expect(TUTORIAL).toContain(`<a id="${anchor}"></a>`);
-});
-
 test("the excerpts in the walkthrough are parts of the application", () => {
   const excerpts = blocks(WALKTHROUGH).filter(({ file }) => file);
   expect(excerpts).not.toEqual([]);

@@ -23,7 +23,6 @@ export default defineConfig({
     ["style", {}, colours],
   ],
   srcDir: root,
-  srcExclude: ["lib/**", "apps/notes/**", "test-results/**", "apps/peer/test/**"],
   outDir: "dist",
   cacheDir: "node_modules/.cache",
   rewrites: { "README.md": "index.md" },

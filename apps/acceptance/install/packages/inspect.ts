@@ -14,8 +14,6 @@ export async function inspect(tarball: string): Promise<void> {
     "README.md",
     "LICENSE",
     "llms.txt",
-    "apps/notes/README.md",
-    "apps/notes/server/proofreader.ts",
     "docs/guides/README.md",
     "lib/core/dist/index.d.ts",
     "lib/monitoring/alerts.yaml",

@@ -20,8 +20,8 @@ export interface Machine {
   /** The version of the measured build. */
   readonly release: string;
   readonly commit: string;
-  /** See {@link digestSources}. Results of release 0.13.0 and earlier lack it. */
-  readonly sources?: string;
+  /** See {@link digestSources}. */
+  readonly sources: string;
   readonly versions: Readonly<Record<string, string>>;
 }
 
@@ -62,7 +62,7 @@ export function describeHardware(machine: Machine): string {
 }
 
 export function hasSameProduct(one: Machine, other: Machine): boolean {
-  return (one.sources ?? one.commit) === (other.sources ?? other.commit);
+  return one.sources === other.sources;
 }
 
 export function formatMachine(machine: Machine): string {

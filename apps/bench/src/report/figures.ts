@@ -2,15 +2,11 @@
 import type { SavedResult, Table } from "../output/results.ts";
 import { type Cell, formatFigure } from "../output/table.ts";
 import { EVENTS } from "../workloads/second-year/events.ts";
+import { RUNS_TABLE } from "../output/results.ts";
 import type { ResultName } from "./plan.ts";
 
 /** The figures of every published result. */
 export type Run = Readonly<Record<ResultName, Figures>>;
-
-/** `RUNS_TABLE`, or its predecessor in results of release 0.13.0 and earlier, which has only the 99th percentiles. */
-const OF_EACH_RUN = / of each run/u;
-/** That table leaves this out of its labels. */
-const PERCENTILE = ": keystroke to another tab, 99th percentile ms";
 
 export class Figures {
   readonly result: SavedResult | undefined;
@@ -21,7 +17,7 @@ export class Figures {
 
   /** Without the columns of targets and the single runs, which are meant for contributors. */
   get tables(): Table[] {
-    const shown = (this.result?.tables ?? []).filter(({ title }) => !OF_EACH_RUN.test(title));
+    const shown = (this.result?.tables ?? []).filter(({ title }) => title !== RUNS_TABLE);
     return shown.map(({ title, head, rows }) => {
       const isShown = (_: Cell, at: number): boolean => head[at] !== "goal";
       return { title, head: head.filter(isShown), rows: rows.map((row) => withoutNegatives(row.filter(isShown))) };
@@ -30,10 +26,9 @@ export class Figures {
 
   /** The runs of which a figure is the median. It is empty for a single measurement. */
   runs(row: string, column: string): Cell[] {
-    const table = this.result?.tables.find(({ title }) => OF_EACH_RUN.test(title));
+    const table = this.result?.tables.find(({ title }) => title === RUNS_TABLE);
     if (table === undefined) return [];
-    const labels = [row, row.replace(PERCENTILE, "")];
-    const found = table.rows.filter(([label]) => labels.includes(String(label).replace(/, run \d+$/u, "")));
+    const found = table.rows.filter(([label]) => String(label).replace(/, run \d+$/u, "") === row);
     return found.map((cells) => cells[table.head.indexOf(column)]);
   }
 

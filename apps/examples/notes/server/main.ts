@@ -9,13 +9,10 @@ import { createBackend } from "./backend.ts";
 import { loadKey, startPeers } from "./local-peers.ts";
 import { writeSamples } from "./samples.ts";
 
-/** Where a checkout of Yarrow 0.11.0 or earlier has left this example's notes. */
-const earlierData = join(import.meta.dirname, "../../../../apps/notes/data");
-
 const { values: options } = parseArgs({
   options: {
     port: { type: "string", default: "4330" },
-    data: { type: "string", default: existsSync(earlierData) ? earlierData : join(import.meta.dirname, "../data") },
+    data: { type: "string", default: join(import.meta.dirname, "../data") },
   },
 });
 const port = Number(options.port);

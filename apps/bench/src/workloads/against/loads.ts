@@ -1,5 +1,4 @@
 /** The loads on which two builds are compared. Each starts new peers, because a peer's first minute counts too. */
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { importWhileTyping } from "../backend/import.ts";
 import { untilIdle } from "../backend/usage.ts";
@@ -74,10 +73,7 @@ async function ingest(build: Build, { seconds }: Sizes): Promise<Figure[]> {
 async function catchUp(build: Build, { documents }: Sizes): Promise<Figure[]> {
   await using scratch = await makeScratch("catch-up");
   // Each build fills its own folder, because an older one may not open that of a newer one.
-  // The second path is that of 0.11.0 and earlier.
-  const filler = ["workloads/size", "size"]
-    .map((folder) => join(build.path, "apps/bench/dist", folder, "folder.js"))
-    .find(existsSync)!;
+  const filler = join(build.path, "apps/bench/dist/workloads/size/folder.js");
   await runProgram([filler, scratch.inside("full"), CLUSTER, String(documents)]);
   await using full = await build.startPeer(scratch.inside("full"), []);
   const before = { cpu: processorSeconds(full.pid), background: backgroundSeconds(full.pid), atMs: performance.now() };

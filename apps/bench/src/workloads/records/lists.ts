@@ -68,7 +68,6 @@ export async function runLists({ progress, against, ...options }: ListsOptions):
   return {
     workload: "lists",
     summary: `${patches} patches, a list of ${records} records, ${records} patches of bills, and loading ${loaded} records`,
-    notes: against ? ["Clients before 0.9.0 ignore sort."] : [],
     options,
     tables: [{ title: "In Chromium", head: ["", "this build", ...(against ? [against] : [])], rows }],
     checks: judge(points[0]!, points[1]),
