@@ -28,7 +28,7 @@ const external = Object.keys({ ...dependencies, ...peerDependencies }).filter((n
 
 /** These must run before any library loads. A bundle loads its imports first, so they need a file of their own. */
 const FIRST = ["src/node-version.ts", "src/documents/yjs-copies.ts"].map(pathOf);
-const LIBRARY = ["src/index.ts", "src/command.ts"];
+const LIBRARY = ["src/index.ts"];
 const THREADS = readdirSync(pathOf("src/threads"));
 const CONSOLE = "console/dist";
 /** Each file adds to the time to start, so everything that an entry point always loads goes into few of them. */

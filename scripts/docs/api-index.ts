@@ -37,7 +37,7 @@ const TASKS: readonly Task[] = [
   { title: "Back up, export and restore", methods: "backup", pages: "backups" },
   {
     title: "Monitor and repair",
-    methods: "status counters metrics verify compact quarantined release",
+    methods: "status metrics verify compact quarantined release",
     pages: "status",
   },
   { title: "On a device: connect and edit documents", pages: "client" },

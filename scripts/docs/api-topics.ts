@@ -49,7 +49,7 @@ export const TOPICS: readonly Topic[] = [
 
 /** Types whose members have a page of their own, relative to docs/reference/. */
 export const LISTED_ELSEWHERE: Readonly<Record<string, string>> = {
-  ReplicaConfig: "[Limits](limits.md#replication-engine) lists the fields and their defaults.",
+  EngineLimits: "[Limits](limits.md#replication-engine) lists the fields and their defaults.",
   YarrowErrorCode: "One of the [error codes](errors.md).",
 };
 

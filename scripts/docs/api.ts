@@ -14,10 +14,10 @@ import { entryPoints, exportsOf, lookUp } from "./exported.ts";
 import type { Export } from "./exported.ts";
 import { code, page } from "./markdown.ts";
 
-const INTERNAL = "@yarrow/core/command";
 const ABOUT =
   "Every export of `@yarrow/core` and `@yarrow/client`. Each entry point of the client is also available under " +
-  `\`@yarrow/core/client\`. \`${INTERNAL}\` is internal: its released names keep working, but do not start to use them.`;
+  "`@yarrow/core/client`. The [compatibility promises](../UPGRADING.md#compatibility-promises) cover what these pages " +
+  "list. Any release may change the other members that an object has at run time.";
 
 interface Entry {
   readonly definition: Export;
@@ -72,7 +72,6 @@ function collectEntries(workspace: Workspace): Entry[] {
     return entry;
   };
   for (const [specifier, path] of entryPoints(workspace)) {
-    if (specifier === INTERNAL) continue;
     for (const one of exportsOf(workspace, path).values()) add(one, topicOf(one)).specifiers.push(specifier);
   }
   // The loop also visits the entries that it adds.

@@ -20,7 +20,7 @@ const ABOUT_CACHES =
   "The [metrics](metrics.md) `yarrow_cache_size`, `yarrow_cache_budget` and `yarrow_cache_evictions_total` show each kind.";
 const ABOUT_ENGINE =
   "You can set these when embedding a peer, in bytes or milliseconds: `createPeer({ limits: { linksMax: 16 } })`. " +
-  "`--history` sets `historyMs`. *Higher* and *Lower* describe the effect of changing the value.";
+  "*Higher* and *Lower* describe the effect of changing the value.";
 
 /** The larger units of bytes and milliseconds, in descending order. */
 const MULTIPLES: Readonly<Record<string, Readonly<Record<string, number>>>> = {
@@ -62,20 +62,9 @@ function cacheTable(): string {
   return table(["Cache", "Content", "One space", "All spaces, with 2 GiB or more", "Without the entry"], rows);
 }
 
-/** A setting without a comment shares the row of the previous one. */
 function engineTable(workspace: Workspace, quantity: (name: string, place: string) => string): string {
-  const { module, found } = findDeclared(workspace, "packages/replica/src/", "ReplicaConfig");
-  const rows: { names: string[]; doc: string }[] = [];
-  for (const { name, doc } of membersOf(module, found)) {
-    const above = rows.at(-1);
-    if (doc === "" && above !== undefined) above.names.push(name);
-    else rows.push({ names: [name], doc });
-  }
-  const cells = rows.map(({ names, doc }) => [
-    names.map(code).join(", "),
-    names.map((name) => quantity(name, module.path)).join("; "),
-    doc,
-  ]);
+  const { module, found } = findDeclared(workspace, "packages/replica/src/", "EngineLimits");
+  const cells = membersOf(module, found).map(({ name, doc }) => [code(name), quantity(name, module.path), doc]);
   return table(["Name", "Default", "Description"], cells);
 }
 

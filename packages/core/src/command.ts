@@ -1,11 +1,8 @@
 /**
- * The entry point `@yarrow/core/command`, which is internal to the `yarrow` command. Applications should import
- * `@yarrow/core`. Names that a release has exported from here keep working, but they are not documented.
+ * The entry point `@yarrow/core/command`, which gives the `yarrow` command and the benchmarks what they need beyond the
+ * public API. It exists only in the workspace: the published package has it inside the bundle of the command.
  *
  * It loads no engine, store or listener code, so that a command starts quickly.
- *
- * @internal
- * @packageDocumentation
  */
 import type * as MarkdownExport from "./backup/export-markdown.ts";
 import type * as RecordChecks from "./features/records/record-checks.ts";
@@ -35,7 +32,7 @@ export { createApplicationKey } from "./auth/application-key.ts";
 export { inspectToken, publicKeyOf, signToken } from "./auth/sign-token.ts";
 export { readCacheUsage } from "./base/caches/cache-accounts.ts";
 export { budgetOf } from "./base/memory/memory-budget.ts";
-export { collectWhenCalm, collectWhenIdle, THOROUGH_COLLECTION } from "./base/memory/idle-gc.ts";
+export { collectWhenIdle, THOROUGH_COLLECTION } from "./base/memory/idle-gc.ts";
 export { followFiles } from "./base/files/watch-files.ts";
 export {
   SPACES_MAX,
@@ -52,6 +49,8 @@ export { FILE_BYTES_MAX } from "./features/files/limits.ts";
 export { RECORDS_BYTES_MAX, RECORDS_PAGE_MAX } from "./features/records/limits.ts";
 export { MARKDOWN_FILE_BYTES_MAX } from "./features/content/limits.ts";
 export { shellQuote } from "./base/errors/shell-quote.ts";
+export type { InternalEvents, InternalOptions, InternalPeer } from "./api/internal.ts";
+export type { Fact } from "@yarrow/replica";
 export type { Access } from "./api/auth.ts";
 export type { ControlClient } from "./http/control-client.ts";
 export { connectControl, connectUrl } from "./http/control-client.ts";
@@ -66,7 +65,7 @@ export type { Site } from "./metrics/sites.ts";
 export { nearestName } from "./base/errors/nearest-name.ts";
 export { formatKey, readPublicKey } from "./members/credentials.ts";
 export { parseInvitation, SIGN_IN_UNTOLD } from "./members/invitation.ts";
-export { recordKeysInUse, SIGN_IN_WITHDRAWN } from "./members/auth-keys.ts";
+export { readSignInKeys, recordKeysInUse, SIGN_IN_WITHDRAWN } from "./members/auth-keys.ts";
 export { messageOf } from "./base/errors/error-message.ts";
 export { createAgent } from "./base/network/racing-agent.ts";
 export { defaultAuthorities, readAuthorities, setDefaultAuthorities } from "./base/network/trusted-authorities.ts";

@@ -21,7 +21,6 @@ export type * from "./api/backup.ts";
 export type * from "./api/archive.ts";
 export type * from "./api/consumers.ts";
 export type * from "./api/spaces.ts";
-export { SPACES_MAX, spaceArchiveUrl, spaceFolder, spaceNameProblem, spaceOf } from "./scopes/space-name.ts";
 export type { LogLine } from "./base/monitoring/log.ts";
 export type { Problem } from "./base/monitoring/problems.ts";
 export type * from "./api/history.ts";
@@ -38,8 +37,6 @@ export { authorizeByUrl } from "./auth/url-authorize.ts";
 export { createPeer } from "./peer/create-peer.ts";
 export type * from "./api/settled.ts";
 export { settled } from "./settling/settled.ts";
-export { parseInvitation, SIGN_IN_UNTOLD } from "./members/invitation.ts";
-export { readSignInKeys } from "./members/auth-keys.ts";
 export { WriteRefusedError } from "./documents/evicted.ts";
 export { CopiesMissingError } from "./documents/document-handle.ts";
 export type { RestoredArchive } from "./archive/restore-archive.ts";
@@ -51,24 +48,17 @@ export type { ArchivedDetail } from "./archive/show-archived.ts";
 export { eraseArchived } from "./archive/erase-archived.ts";
 export { showArchived } from "./archive/show-archived.ts";
 export { restoreBackup, restorePast, verifyBackup } from "./backup/offline.ts";
-export { BACKUP_EVERY_MS_MIN, BACKUPS_KEPT_MAX } from "./backup/schedule.ts";
 export type { RestoredBackup } from "./backup/restore-backup.ts";
 export type { RestoredPast } from "./backup/restore-past.ts";
 export type { ExportedDocument, ExportOptions } from "./backup/export-documents.ts";
-export { countDocuments, exportDocuments, exportStates, hasDocuments } from "./backup/export-documents.ts";
-export type { Counters } from "./base/monitoring/counters.ts";
-export { formatKey, readPublicKey } from "./members/credentials.ts";
-export { BATCH_MS_BOUNDS } from "./base/monitoring/counters.ts";
-export type { ControlClient } from "./http/control-client.ts";
-export { connectControl } from "./http/control-client.ts";
-export { COPIES_MAX, YarrowError } from "@yarrow/protocol";
+export { exportDocuments, exportStates } from "./backup/export-documents.ts";
+export { YarrowError } from "@yarrow/protocol";
 export type { ClusterId, Incarnation, PeerId, ProcessId, Role, YarrowErrorCode } from "@yarrow/protocol";
 export type {
   CopiesStatus,
-  Fact,
+  EngineLimits,
   GossipStatus,
   QuarantinedDocument,
-  ReplicaConfig,
   VerifyDocument,
   VerifyReport,
 } from "@yarrow/replica";

@@ -116,16 +116,15 @@ describe.each([
 
   it("[OPT2] refuses a string in place of options that select documents", async () => {
     const { peer } = await start();
-    for (const method of ["changes", "conflicts", "keptEdits", "dismissConflicts", "revoke"])
+    for (const method of ["records", "documents", "changes", "conflicts", "keptEdits", "dismissConflicts", "revoke"])
       await expect(async () => peer[method]("one/")).rejects.toThrow(`peer.${method} takes no string`);
   });
 
-  it("[OPT2] records and documents take a string as the prefix", async () => {
+  it("[OPT2] the removed list of kept edits, and its event, name their successor", async () => {
     const { peer } = await start();
-    await peer.writeRecords(["one/sold", "one/sold-out"].map((name) => ({ name, value: { n: 1 } })));
-    await peer.writeRecords([{ name: "one/unsold", value: { n: 1 } }]);
-    for (const listed of [peer.documents("one/sold"), await Array.fromAsync(peer.records("one/sold"))])
-      expect(listed.map(({ name }) => name)).toEqual(["one/sold", "one/sold-out"]);
+    const namesConflicts = expect.objectContaining({ hint: expect.stringMatching(/peer\.conflicts|as a conflict/) });
+    expect(() => peer.keptEdits()).toThrow(namesConflicts);
+    expect(() => peer.on("kept", () => {})).toThrow(namesConflicts);
   });
 });
 

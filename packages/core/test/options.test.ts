@@ -108,11 +108,8 @@ describe("checkOptions", () => {
     expect(checkOptions({ data: "x", listen, insecure: true }).listen?.port).toBe(1);
   });
 
-  it("[API42] accepts 0 and 1 as booleans, as 0.1.0 did, but not to open a port without authentication", () => {
-    const numbers: object = { data: "x", discovery: 0, query: 1, insecure: 1 };
-    expect(checkOptions(numbers as never)).toMatchObject({ discovery: 0, query: 1, insecure: false });
-    expect(() => checkOptions({ ...numbers, listen: "0.0.0.0:1" } as never)).toThrow(/can be reached by others/);
-    expect(() => checkOptions({ data: "x", discovery: "false" } as never)).toThrow(/true or false/);
+  it.for([0, 1, "false"])("refuses %j as a boolean", (value) => {
+    expect(() => checkOptions({ data: "x", insecure: value })).toThrow("insecure must be true or false");
   });
 
   it("[AUT25] listens on a public address with authentication and a TLS proxy", () => {

@@ -4,7 +4,40 @@
  */
 import { assert, NODES_PER_MESSAGE_MAX } from "@yarrow/protocol";
 
-export interface ReplicaConfig {
+/** The limits that a program can set through the option `limits` of `createPeer`. */
+export interface EngineLimits {
+  /** Size of the in-memory cache of document metadata. Lower: more reads from disk. Higher: more memory. */
+  readonly entryCacheBytesMax: number;
+  /**
+   * Size of the cache of encoded documents, shared by clients that open the same version. Lower: documents are encoded
+   * more often.
+   */
+  readonly answerCacheBytesMax: number;
+  /** Bytes in the send queues of all links. Beyond this, each gets an equal share, and larger transfers are retried. */
+  readonly sendQueuesBytesMax: number;
+  /** Concurrent peer links. Further ones are rejected with YARROW_LINK_LIMIT. */
+  readonly linksMax: number;
+  /** Interval of the keep-alive pings on a link, which also measure its round-trip time. */
+  readonly pingIntervalMs: number;
+  /**
+   * A link that receives no byte for this long is closed; a long round trip extends it up to fourfold. Must exceed twice
+   * `pingIntervalMs`. Higher: dead links are detected later.
+   */
+  readonly linkSilentMs: number;
+  /**
+   * Interval of the one exchange on an idle metered link. Lower: more traffic. Higher: proxies and NAT routers close the
+   * connection as idle.
+   */
+  readonly meteredIdleMs: number;
+  /** The longest wait for the other peer's handshake. Lower: peers on slow networks cannot link. */
+  readonly helloTimeoutMs: number;
+  /** The longest pause between two attempts to dial an address. Higher: recovery takes longer. */
+  readonly redialMaxMs: number;
+  /** With catch-up, how long a peer that has data waits for the configured peers before it reports ready anyway. */
+  readonly catchUpMs: number;
+}
+
+export interface ReplicaConfig extends EngineLimits {
   /**
    * Bytes of pending updates per document, which wait for missing earlier updates. Lower: clients with gaps are
    * disconnected sooner. Higher: each broken client takes more memory and disk.
@@ -15,15 +48,8 @@ export interface ReplicaConfig {
    * for updates that are only late. Higher: gaps last longer.
    */
   readonly pendingRepairMs: number;
-  /** Size of the in-memory cache of document metadata. Lower: more reads from disk. Higher: more memory. */
-  readonly entryCacheBytesMax: number;
   /** How long an unused document stays in that cache. Lower: more reads from disk. Higher: more memory. */
   readonly entryIdleMs: number;
-  /**
-   * Size of the cache of encoded documents, shared by clients that open the same version. Lower: documents are encoded
-   * more often.
-   */
-  readonly answerCacheBytesMax: number;
   /** How long an unused encoded document stays cached. Lower: documents are encoded more often. */
   readonly answerIdleMs: number;
   /**
@@ -72,27 +98,8 @@ export interface ReplicaConfig {
   /** Documents whose expired history is removed per sweep. Lower: disk space is freed later. Higher: longer pauses. */
   readonly sweepDocumentsMax: number;
 
-  /** Interval of the keep-alive pings on a link, which also measure its round-trip time. */
-  readonly pingIntervalMs: number;
-  /**
-   * A link that receives no byte for this long is closed; a long round trip extends it up to fourfold. Must exceed twice
-   * `pingIntervalMs`. Higher: dead links are detected later.
-   */
-  readonly linkSilentMs: number;
-  /**
-   * Interval of the one exchange on an idle metered link. Lower: more traffic. Higher: proxies and NAT routers close the
-   * connection as idle.
-   */
-  readonly meteredIdleMs: number;
-  /** The longest wait for the other peer's handshake. Lower: peers on slow networks cannot link. */
-  readonly helloTimeoutMs: number;
-  /** Concurrent peer links. Further ones are rejected with YARROW_LINK_LIMIT. */
-  readonly linksMax: number;
-  /** Bytes in the send queues of all links. Beyond this, each gets an equal share, and larger transfers are retried. */
-  readonly sendQueuesBytesMax: number;
-  /** Reconnect backoff for an address, doubling from the minimum to the maximum. Higher: recovery takes longer. */
+  /** Reconnect backoff for an address, doubling from this to `redialMaxMs`. Higher: recovery takes longer. */
   readonly redialMinMs: number;
-  readonly redialMaxMs: number;
   /**
    * Remembered peers, of which half may be absent. Above that, short-lived peers of the network with the most absent
    * ones are dropped. Peers at configured addresses are never dropped.
@@ -152,8 +159,6 @@ export interface ReplicaConfig {
    * empty documents.
    */
   readonly fillStuckMs: number;
-  /** With catch-up, how long a peer that has data waits for the configured peers before it reports ready anyway. */
-  readonly catchUpMs: number;
   /** Concurrent waits for a consistency token or a lag bound. Further ones fail with YARROW_TIMEOUT. */
   readonly waitsMax: number;
   /**

@@ -18,7 +18,7 @@ const PROGRAMS = [
   `const core = require("@yarrow/core"), Y = require("yjs"); ${USE}`,
   `const Y = require("yjs"), core = await import("@yarrow/core"); ${USE}`,
   `const core = require("@yarrow/core"), Y = await import("yjs"); ${USE}`,
-  `for (const name of ["", "/client", "/client/extras", "/client/collection", "/client/files", "/client/outbox", "/client/sqlite", "/command"]) {
+  `for (const name of ["", "/client", "/client/extras", "/client/collection", "/client/files", "/client/outbox", "/client/sqlite"]) {
      const [required, imported] = [require("@yarrow/core" + name), await import("@yarrow/core" + name)];
      assert.deepEqual(Object.keys(required).filter((key) => key !== "__esModule").sort(), Object.keys(imported));
      assert.equal(required.YarrowError, imported.YarrowError);
@@ -47,7 +47,6 @@ const SERVICE_TEST = `
 import { YarrowError, createPeer } from "@yarrow/core";
 import { connect } from "@yarrow/core/client";
 import { createFetch } from "@yarrow/core/client/extras";
-import { YarrowError as CommandError } from "@yarrow/core/command";
 import * as Y from "yjs";
 
 test("runs two peers and a client", async () => {
@@ -80,7 +79,6 @@ test("runs two peers and a client", async () => {
   client.close();
 
   await expect(createPeer({ data: "./here" })).rejects.toBeInstanceOf(YarrowError);
-  expect(CommandError).toBe(YarrowError);
   await here.close();
   for (const warning of warnings) expect(warning).not.toHaveBeenCalled();
 }, 300_000);

@@ -5,7 +5,8 @@
  */
 import { text } from "node:stream/consumers";
 import { pathToFileURL } from "node:url";
-import { connectControl, showArchived } from "@yarrow/core";
+import { showArchived } from "@yarrow/core";
+import { connectControl } from "@yarrow/core/command";
 import * as Y from "yjs";
 import { FolderBucket } from "../servers/folder-bucket.ts";
 import { PeerSet } from "../servers/peer-set.ts";

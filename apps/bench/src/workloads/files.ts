@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import { statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createPeer } from "@yarrow/core";
+import type { InternalOptions } from "@yarrow/core/command";
 import { PeerSet } from "../servers/peer-set.ts";
 import { rootsEqual } from "../servers/processes.ts";
 import type { Outcome, PeerProcess } from "../servers/processes.ts";
@@ -108,7 +109,7 @@ async function slowestKeystroke(from: PeerProcess, to: PeerProcess, work: () => 
 
 /** The command removes expired history only once a minute, so an embedded peer does it here. */
 async function expireHistory(data: string): Promise<void> {
-  const limits = { sweepIntervalMs: 200 };
+  const limits: InternalOptions["limits"] = { sweepIntervalMs: 200 };
   await using peer = await createPeer({ data, discovery: false, historyMs: 1_000, limits, log: () => {} });
   await pause(EXPIRY_MS);
   await peer.compact();

@@ -1,5 +1,6 @@
 /** `yarrow restore FILE`: restores the backup of one replica. */
-import { hasDocuments, restoreBackup, restorePast, YarrowError } from "@yarrow/core";
+import { restoreBackup, restorePast, YarrowError } from "@yarrow/core";
+import { hasDocuments } from "@yarrow/core/export-documents";
 import type { BackupProgress, RestoredBackup } from "@yarrow/core";
 import { printable } from "../terminal/paint.ts";
 import { count } from "../terminal/quantity.ts";

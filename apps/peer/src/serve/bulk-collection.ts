@@ -4,7 +4,7 @@
  * Each of them is copied about a dozen times on its way to the disk and the links. The copies lie outside the heap and
  * hardly fill the young generation, so V8 would let 64 MB of them gather, and then run a full collection.
  */
-import type { Fact } from "@yarrow/core";
+import type { Fact } from "@yarrow/core/command";
 
 /** Commits with smaller updates, on average, allocate enough on the heap to cause collections themselves. */
 const LARGE_UPDATE_BYTES = 16 * 1024;

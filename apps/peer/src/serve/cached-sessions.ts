@@ -1,6 +1,5 @@
 /** The idle collector needs only the number of sessions, but a status describes every space of the peer. */
-import type { Peer } from "@yarrow/core";
-import type { collectWhenIdle } from "@yarrow/core/command";
+import type { collectWhenIdle, InternalPeer } from "@yarrow/core/command";
 
 type WatchedPeer = NonNullable<NonNullable<Parameters<typeof collectWhenIdle>[1]>["peer"]>;
 
@@ -8,7 +7,7 @@ type WatchedPeer = NonNullable<NonNullable<Parameters<typeof collectWhenIdle>[1]
 const USES_MAX = 6;
 
 /** Returns a view of the peer that reuses the number of sessions until a session opens or closes. */
-export function withCachedSessions(peer: Pick<Peer, "on" | "status">): WatchedPeer {
+export function withCachedSessions(peer: Pick<InternalPeer, "on" | "status">): WatchedPeer {
   let sessions = 0;
   let usesLeft = 0;
   for (const event of ["session-opened", "session-closed"] as const) peer.on(event, () => void (usesLeft = 0));

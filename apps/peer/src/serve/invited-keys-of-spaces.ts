@@ -1,5 +1,6 @@
 /** Finds the token-signing keys that a peer has learned from invitations. They apply if it has no `--auth`. */
-import { parseInvitation, readSignInKeys, spaceFolder, YarrowError } from "@yarrow/core";
+import { YarrowError } from "@yarrow/core";
+import { parseInvitation, readSignInKeys, spaceFolder } from "@yarrow/core/command";
 import type { ServeConfig } from "../config/config-schema.ts";
 
 /**

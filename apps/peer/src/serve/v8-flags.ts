@@ -12,7 +12,7 @@ import { constants, PerformanceObserver } from "node:perf_hooks";
 import type { PerformanceEntry } from "node:perf_hooks";
 import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import type { Fact } from "@yarrow/core";
+import type { Fact } from "@yarrow/core/command";
 import { budgetOf } from "@yarrow/core/command";
 
 /**

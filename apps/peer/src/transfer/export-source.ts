@@ -1,8 +1,9 @@
 /** Decides what `yarrow export` reads from a data folder that may have spaces. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { countDocuments, hasDocuments, spaceOf, YarrowError } from "@yarrow/core";
-import { assertReadable, listNames, spaceFolder, storedReplicas, UNLISTED } from "@yarrow/core/command";
+import { YarrowError } from "@yarrow/core";
+import { assertReadable, listNames, spaceFolder, spaceOf, storedReplicas, UNLISTED } from "@yarrow/core/command";
+import { countDocuments, hasDocuments } from "@yarrow/core/export-documents";
 import { storedSpaces } from "../commands/spaces.ts";
 import { hostedSpaces, withPeer } from "../control.ts";
 import type { StatusReport } from "../control.ts";

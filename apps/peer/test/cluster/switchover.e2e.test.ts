@@ -2,7 +2,8 @@
 import { randomBytes } from "node:crypto";
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { connectControl, exportDocuments } from "@yarrow/core";
+import { exportDocuments } from "@yarrow/core";
+import { connectControl } from "@yarrow/core/command";
 import { afterAll, expect, test } from "vitest";
 import { Workbench } from "../helpers/command.ts";
 import { say } from "../helpers/say.ts";

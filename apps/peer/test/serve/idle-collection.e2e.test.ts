@@ -1,7 +1,7 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { setFlagsFromString } from "node:v8";
-import type { Fact } from "@yarrow/core";
+import type { Fact } from "@yarrow/core/command";
 import { collectWhenIdle } from "@yarrow/core/command";
 import { expect, it } from "vitest";
 import { collectDuringBulk } from "../../src/serve/bulk-collection.ts";

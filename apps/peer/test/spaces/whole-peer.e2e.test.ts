@@ -2,7 +2,8 @@
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { countDocuments, createPeer, exportDocuments, restoreArchive, summarizeArchive } from "@yarrow/core";
+import { createPeer, exportDocuments, restoreArchive, summarizeArchive } from "@yarrow/core";
+import { countDocuments } from "@yarrow/core/export-documents";
 import { verifyArchive } from "@yarrow/core";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { Workbench } from "../helpers/command.ts";

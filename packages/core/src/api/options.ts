@@ -1,6 +1,6 @@
 /** Public types: the options of `createPeer`. */
 import type { Role } from "@yarrow/protocol";
-import type { ReplicaConfig } from "@yarrow/replica";
+import type { EngineLimits } from "@yarrow/replica";
 import type * as Y from "yjs";
 import type { ArchiveOptions } from "./archive.ts";
 import type { WebhookOptions } from "./consumers.ts";
@@ -163,11 +163,6 @@ export interface PeerOptions<Doc = Y.Doc> {
   /** Dotted paths of record fields that get an index for `sort` with `fold`. */
   readonly foldedIndexes?: readonly string[] | undefined;
   /**
-   * Starts the worker thread soon after startup, and loads the HTTP API, so that their first use does not wait. Meant
-   * for long-running servers; uses more memory. Default false.
-   */
-  readonly earlyWorker?: boolean;
-  /**
    * Maximum concurrent client sessions. Further clients are told to retry later. The process's open file limit also
    * caps it. Default 10,000.
    */
@@ -238,8 +233,8 @@ export interface PeerOptions<Doc = Y.Doc> {
    * environment variable `NO_PROXY`. Default: links are direct, even if `HTTPS_PROXY` is set.
    */
   readonly linkProxy?: string | undefined;
-  /** Overrides the engine's limits and intervals, for tests and unusual networks. */
-  readonly limits?: Partial<ReplicaConfig>;
+  /** Overrides some of the engine's limits and intervals, for unusual networks and machines. */
+  readonly limits?: Partial<EngineLimits>;
   /** Takes scheduled backups and keeps the newest ones. Default: none. */
   readonly backups?: BackupSchedule;
   /** Archives every change to a folder or an S3 bucket, for point-in-time recovery. Default: none. */
@@ -248,11 +243,6 @@ export interface PeerOptions<Doc = Y.Doc> {
   readonly webhook?: WebhookOptions | undefined;
   /** Produces the response to each `GET /metrics` (see `admin`, `metricsListen`). Default: `peer.metrics()`. */
   readonly metrics?: () => Promise<{ readonly contentType: string; readonly body: string }>;
-  /**
-   * Starts even if the admin address is unavailable, keeps retrying it, and reports it in `status().problems`. Meant
-   * for unattended processes. Default false: `createPeer` rejects.
-   */
-  readonly serveRegardless?: boolean;
   /** Returns your application's own problems, to include in `status().problems`. Called for each status. */
   readonly problems?: () => readonly Problem[];
   /** Receives structured log lines. Default: one process warning for each kind of problem or rejected link. */

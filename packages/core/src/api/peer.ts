@@ -2,7 +2,7 @@
 import type { ConsumeHandler, ConsumeOptions, Consumer, FlushOptions } from "./consumers.ts";
 import type { ResetResult } from "./load.ts";
 import type { PeerId, ProcessId, Role } from "@yarrow/protocol";
-import type { Fact, QuarantinedDocument } from "@yarrow/replica";
+import type { QuarantinedDocument } from "@yarrow/replica";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import type * as Y from "yjs";
@@ -22,7 +22,6 @@ import type {
   SeedOptions,
 } from "./documents.ts";
 import type { BackupOptions, BackupManifest } from "./backup.ts";
-import type { Counters } from "../base/monitoring/counters.ts";
 import type { QueryParams, QueryOptions, QueryResult } from "./query.ts";
 import type { CopyMethods } from "./copy.ts";
 import type { TransferMethods } from "./transfer.ts";
@@ -63,11 +62,6 @@ export interface Peer<Doc = Y.Doc, Listen = any>
   readonly metricsUrl: string | undefined;
   /** Returns a snapshot of this peer's store, links, lag and problems, as `yarrow status --json` prints it. */
   status(): PeerStatus;
-  /**
-   * Returns counters for sockets and the event loop. The object is updated in place: do not modify it, and copy it if
-   * you need a snapshot.
-   */
-  counters(): Readonly<Counters>;
   /**
    * Returns the peer's Prometheus metrics in the text format, for your own endpoint. They cover all spaces, and do not
    * include `process_*` and `nodejs_*`. The `metrics` option has no effect on them.
@@ -330,8 +324,6 @@ export interface ReleaseReport {
 }
 
 export interface PeerEvents {
-  /** Engine events for metrics and logs. */
-  readonly fact: Fact;
   /** The peer stopped because of an error, and is now closed. */
   readonly failed: Error;
   /** The peer was closed by `close` (`owner`) or by the `yarrow` command (`control`). */

@@ -3,16 +3,16 @@
  * neither the peer nor other listeners.
  */
 import { YarrowError } from "@yarrow/protocol";
-import type { PeerEvents } from "../api/peer.ts";
+import type { InternalEvents } from "../api/internal.ts";
 import { hookErrorLine } from "../base/monitoring/hook-errors.ts";
 import { withError } from "../base/monitoring/log.ts";
 import type { LogLine } from "../base/monitoring/log.ts";
 
-type Listener<K extends keyof PeerEvents> = (value: PeerEvents[K]) => unknown;
+type Listener<K extends keyof InternalEvents> = (value: InternalEvents[K]) => unknown;
 
 export class PeerListeners {
   readonly #log: (line: LogLine) => void;
-  readonly #listeners: { readonly [K in keyof PeerEvents]: Set<Listener<K>> } = {
+  readonly #listeners: { readonly [K in keyof InternalEvents]: Set<Listener<K>> } = {
     fact: new Set(),
     failed: new Set(),
     closed: new Set(),
@@ -29,11 +29,13 @@ export class PeerListeners {
   }
 
   /** Returns a function that removes the listener. Errors: YARROW_CONFIG_INVALID. */
-  add<K extends keyof PeerEvents>(event: K, listener: Listener<K>): () => void {
+  add<K extends keyof InternalEvents>(event: K, listener: Listener<K>): () => void {
     if (!Object.hasOwn(this.#listeners, event)) {
-      const events = Object.keys(this.#listeners).join(", ");
+      const events = Object.keys(this.#listeners).filter((name) => name !== "fact");
       throw new YarrowError("YARROW_CONFIG_INVALID", `peer.on has no event ${JSON.stringify(event)}`, {
-        hint: `Its events are ${events}. To follow changes of documents, use peer.changes or peer.consume.`,
+        hint:
+          `Its events are ${events.join(", ")}. To follow changes of documents, use peer.changes or peer.consume. ` +
+          "Edits that a deletion had not seen arrive as a conflict.",
       });
     }
     const listeners: Set<Listener<K>> = this.#listeners[event];
@@ -41,7 +43,7 @@ export class PeerListeners {
     return () => listeners.delete(listener);
   }
 
-  emit<K extends keyof PeerEvents>(event: K, value: PeerEvents[K]): void {
+  emit<K extends keyof InternalEvents>(event: K, value: InternalEvents[K]): void {
     const listeners: Set<Listener<K>> = this.#listeners[event];
     for (const listener of listeners) {
       try {

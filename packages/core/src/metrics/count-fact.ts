@@ -1,9 +1,7 @@
 /** Updates Prometheus counters from a peer's engine events (facts). */
-import type { PeerEvents } from "../api/peer.ts";
+import type { Fact } from "@yarrow/replica";
 import type { Instruments } from "./instruments.ts";
 import type { MetricName } from "./metrics.ts";
-
-type Fact = PeerEvents["fact"];
 
 /** Facts that simply increment one counter. */
 const PLAIN = {

@@ -2,18 +2,18 @@
  * The Prometheus metrics of one peer, or of a host with all its spaces. Facts are counted from the start. Everything
  * else is read at a scrape, by code that the first one loads. Metrics never influence the peer's behaviour.
  */
-import type { Peer } from "../api/peer.ts";
+import type { InternalPeer } from "../api/internal.ts";
 import { countFact } from "./count-fact.ts";
 import { Instruments } from "./instruments.ts";
 import type { RunningSpace } from "./read-spaces.ts";
 
 export class PeerMetrics {
-  readonly #peer: Peer;
+  readonly #peer: InternalPeer;
   readonly #counted = new Instruments();
   readonly #spaces = new Map<string, RunningSpace>();
 
   /** Create it before the peer starts its spaces. */
-  constructor(peer: Peer) {
+  constructor(peer: InternalPeer) {
     this.#peer = peer;
     peer.on("fact", (fact) => countFact(this.#counted, fact));
     peer.on("space", ({ name, running }) => (running ? this.#follow(name) : this.#spaces.delete(name)));

@@ -1,5 +1,5 @@
 /** Reads a peer's metrics, and writes them in Prometheus's text format. */
-import type { Peer } from "../api/peer.ts";
+import type { InternalPeer } from "../api/internal.ts";
 import { BATCH_MS_BOUNDS } from "../base/monitoring/counters.ts";
 import type { Counters } from "../base/monitoring/counters.ts";
 import { combineSpaces } from "./combine-spaces.ts";
@@ -14,7 +14,7 @@ import { readSpaces } from "./read-spaces.ts";
 import type { RunningSpace } from "./read-spaces.ts";
 
 /** `counted` has the values that come from facts. */
-export function scrape(peer: Peer, counted: Instruments, spaces: ReadonlyMap<string, RunningSpace>): string {
+export function scrape(peer: InternalPeer, counted: Instruments, spaces: ReadonlyMap<string, RunningSpace>): string {
   const read = new Instruments();
   const status = peer.status();
   const counters = peer.counters();

@@ -1,7 +1,7 @@
 /** `createPeer` with `spaces`: derives each space's options from those of the process, and starts the host. */
 import { clusterIdOf } from "@yarrow/replica";
 import type { PeerOptions } from "../api/options.ts";
-import type { Peer } from "../api/peer.ts";
+import type { InternalPeer } from "../api/internal.ts";
 import type { SpaceList, SpaceOptions } from "../api/spaces.ts";
 import { hasReplica } from "../backup/restore-target.ts";
 import { withFields } from "../base/monitoring/log.ts";
@@ -28,7 +28,7 @@ import { refuseHalfRestored } from "../store/database-file.ts";
 import { lockFolders } from "../store/startup/lock.ts";
 import { registerHost } from "../settling/replicas.ts";
 
-type OpenPeer = (options: CheckedOptions, hosting: Hosting) => Promise<Peer>;
+type OpenPeer = (options: CheckedOptions, hosting: Hosting) => Promise<InternalPeer>;
 
 /** The options of the process. `clusterName` is the `cluster` option as it was given. */
 interface Process {
@@ -42,7 +42,7 @@ interface Process {
 const SPACE_OPTIONS = { peer: true, peers: true, role: true, closed: true, join: true, trust: true } as const;
 
 /** Errors: as `createPeer`, except that those of a single space appear in the status instead. */
-export async function openHost(given: PeerOptions, options: CheckedOptions, open: OpenPeer): Promise<Peer> {
+export async function openHost(given: PeerOptions, options: CheckedOptions, open: OpenPeer): Promise<InternalPeer> {
   const { folder, log, archive } = options;
   const process = { options, clusterName: given.cluster, open, isRunning: false };
   const plans = planSpaces(given.spaces as SpaceList, process);

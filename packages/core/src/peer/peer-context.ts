@@ -1,5 +1,6 @@
 /** A running peer as its methods, its status and its backend see it. `peer.ts` implements it. */
-import type { Peer, PeerEvents } from "../api/peer.ts";
+import type { InternalPeer } from "../api/internal.ts";
+import type { PeerEvents } from "../api/peer.ts";
 import type { Arrival } from "./peer-arrival.ts";
 import type { PeerParts, PeerServices } from "./peer-services.ts";
 import type { Operation } from "../scopes/operations.ts";
@@ -14,7 +15,7 @@ export type Lifecycle = "starting" | "ready" | "draining" | "leaving" | "closing
 export interface PeerContext {
   readonly parts: PeerParts;
   readonly services: PeerServices;
-  readonly peer: Peer;
+  readonly peer: InternalPeer;
   readonly arrival: Arrival;
   readonly frontend: Frontend;
   readonly lifecycle: Lifecycle;

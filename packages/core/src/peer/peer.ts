@@ -12,7 +12,8 @@ import type { Compacted } from "@yarrow/replica";
 import type { HandOvers } from "../backup/hand-over.ts";
 import { describeStop } from "../engine/fact-log.ts";
 import { LAST_COMPACTION_MS } from "../base/limits.ts";
-import type { Peer, PeerEvents } from "../api/peer.ts";
+import type { InternalPeer } from "../api/internal.ts";
+import type { PeerEvents } from "../api/peer.ts";
 import { ProcessFrontend } from "../server/frontend.ts";
 import type { Frontend } from "../server/frontend.ts";
 import { notHandedOver } from "../base/errors/not-handed-over.ts";
@@ -30,7 +31,7 @@ import { registerPeer } from "../settling/replicas.ts";
 export class RunningPeer implements PeerContext {
   readonly parts: PeerParts;
   readonly services: PeerServices;
-  readonly peer: Peer;
+  readonly peer: InternalPeer;
   readonly frontend: Frontend;
   readonly arrival: Arrival = new Arrival(this);
   readonly #handOvers: HandOvers;

@@ -4,6 +4,7 @@
  * harm: a dry run that would write, or a prefix that would select every document.
  */
 import { YarrowError } from "@yarrow/protocol";
+import type { InternalPeer } from "../api/internal.ts";
 import type { Peer } from "../api/peer.ts";
 import { takeValues } from "./call-values.ts";
 import { OPERATIONS } from "./operations.ts";
@@ -89,20 +90,16 @@ const SIGNATURES: Readonly<Record<CheckedMethod, Signature>> = {
   [Key in CheckedMethod]: Key extends "setSpaces" ? Signature : SignatureOf<Required<Parameters<Peer[Key]>>>;
 };
 
-/** These only read, so a string in place of their options can do no harm as the prefix. */
-const LISTS: ReadonlySet<CheckedMethod> = new Set(["records", "documents"]);
-
 /** How many different warnings a process gives. */
 const WARNINGS_MAX = 100;
 
 const warned = new Set<string>();
 
 /** Makes the methods of `peer` check their options first. Errors of those methods: YARROW_CONFIG_INVALID. */
-export function withOptionChecks(peer: Peer): Peer {
+export function withOptionChecks(peer: InternalPeer): InternalPeer {
   const methods = (Object.keys(SIGNATURES) as CheckedMethod[]).map((method) => {
     const call = peer[method] as (...args: unknown[]) => unknown;
     const run = (...args: unknown[]): unknown => {
-      if (LISTS.has(method) && typeof args[0] === "string") return call({ prefix: args[0] });
       checkOptions(method, args);
       const { at, isWrite } = SIGNATURES[method];
       return call(...(isWrite ? takeValues(method, args, at) : args));
@@ -112,6 +109,7 @@ export function withOptionChecks(peer: Peer): Peer {
       (OPERATIONS[method] as Operation).isSync ? run : async (...args: unknown[]) => run(...args),
     ] as const;
   });
+  Object.defineProperty(peer, "keptEdits", { value: refuseKeptEdits });
   return Object.assign(peer, Object.fromEntries(methods));
 }
 
@@ -124,6 +122,12 @@ export function warnOnce(message: string, detail: string): void {
   if (warned.has(message) || warned.size >= WARNINGS_MAX) return;
   warned.add(message);
   process.emitWarning(message, { type: "YarrowWarning", detail });
+}
+
+function refuseKeptEdits(): never {
+  throw new YarrowError("YARROW_CONFIG_INVALID", "peer.keptEdits has been removed", {
+    hint: "Use peer.conflicts. A conflict with a version holds the edits that a deletion had not seen.",
+  });
 }
 
 function checkOptions(method: CheckedMethod, args: readonly unknown[]): void {

@@ -116,7 +116,6 @@ export const OPERATIONS = {
   at: { scope: "process" },
   status: { scope: "process", routes: ["GET /status"] },
   ready: { scope: "process" },
-  counters: { scope: "process" },
   metrics: { scope: "process" },
   recheck: { scope: "process" },
   space: { scope: "process" },

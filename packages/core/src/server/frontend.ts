@@ -1,7 +1,7 @@
 /** Everything through which a process is reached: its port, an embedding server, and the endpoints for operators. */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
-import type { Peer } from "../api/peer.ts";
+import type { InternalPeer } from "../api/internal.ts";
 import type { UpgradeOptions } from "../api/sessions.ts";
 import type { HostPort } from "../base/network/host-port.ts";
 import { AdminAddress, MetricsAddress } from "../http/admin-address.ts";
@@ -53,7 +53,7 @@ export class ProcessFrontend implements Frontend {
   readonly #metricsAddress: MetricsAddress;
   #control: ControlServer | undefined;
 
-  constructor(parts: FrontendParts, backend: Backend, peer: Peer) {
+  constructor(parts: FrontendParts, backend: Backend, peer: InternalPeer) {
     this.#parts = parts;
     this.#backend = backend;
     this.#endpoints = new Endpoints(parts, backend);

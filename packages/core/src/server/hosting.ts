@@ -1,6 +1,7 @@
 /** The interface between a peer and a host that runs it next to others; see `spaces/host.ts`. */
 import type { Replica, SubscriberId } from "@yarrow/replica";
 import type { EraseReport } from "../api/documents.ts";
+import type { InternalPeer } from "../api/internal.ts";
 import type { Peer } from "../api/peer.ts";
 import type { Counters } from "../base/monitoring/counters.ts";
 import type { Problem } from "../base/monitoring/problems.ts";
@@ -45,7 +46,7 @@ export interface Hosting {
 
 /** The backend of a single peer, with the parts that a host routes to. */
 export interface PeerBackend extends Backend {
-  readonly peer: Peer;
+  readonly peer: InternalPeer;
   readonly sources: Sources;
   readonly sessions: SessionSockets;
   readonly diskRefusal: () => string | undefined;

@@ -4,6 +4,7 @@
  */
 import { YarrowError } from "@yarrow/protocol";
 import type { Instant } from "../api/history.ts";
+import type { InternalPeer } from "../api/internal.ts";
 import type { Peer } from "../api/peer.ts";
 import type { SpaceList } from "../api/spaces.ts";
 import { nameProblem } from "../base/text/document-name.ts";
@@ -24,10 +25,10 @@ import { revokeInSpaces, waitForRevocation } from "./revoke.ts";
 import type { Plans } from "./space-set.ts";
 
 /** `plan` validates a list. Errors: YARROW_CONFIG_INVALID. */
-export function createHostPeer(host: Host, plan: (spaces: SpaceList) => Plans): Peer {
+export function createHostPeer(host: Host, plan: (spaces: SpaceList) => Plans): InternalPeer {
   const { directory } = host;
   const routed = createRoutedMethods((method, operation, args) => {
-    const call = (peer: Peer): unknown => callMethod(peer, method, args);
+    const call = (peer: InternalPeer): unknown => callMethod(peer, method, args);
     const isWhole = operation.combine !== undefined && directory.hosted.length > 0;
     return isWhole ? runEverywhere(directory, operation, call) : call(select(directory, operation, args));
   });
@@ -95,7 +96,11 @@ export function createHostPeer(host: Host, plan: (spaces: SpaceList) => Plans): 
   });
 }
 
-function select(directory: Directory, { scope, optionsAt = 0, takesName }: Operation, args: readonly unknown[]): Peer {
+function select(
+  directory: Directory,
+  { scope, optionsAt = 0, takesName }: Operation,
+  args: readonly unknown[],
+): InternalPeer {
   const first = args[0] as string;
   switch (scope) {
     case "name":
@@ -115,7 +120,11 @@ function select(directory: Directory, { scope, optionsAt = 0, takesName }: Opera
 }
 
 /** Runs in all replicas at once. One that fails or is not running does not keep the others from doing their part. */
-function runEverywhere(directory: Directory, { combine, isSync }: Operation, call: (peer: Peer) => unknown): unknown {
+function runEverywhere(
+  directory: Directory,
+  { combine, isSync }: Operation,
+  call: (peer: InternalPeer) => unknown,
+): unknown {
   const start = (space: string): Outcome<unknown> => {
     try {
       return { space, value: call(directory.ofSpace(space, "operator").peer) };
@@ -159,11 +168,11 @@ function pastOf(directory: Directory, instant: Instant): ReturnType<Peer["at"]> 
   };
 }
 
-function ofName(directory: Directory, name: string): Peer {
+function ofName(directory: Directory, name: string): InternalPeer {
   return directory.ofName(name, undefined, "operator").peer;
 }
 
-function ofPrefix(directory: Directory, prefix = ""): Peer {
+function ofPrefix(directory: Directory, prefix = ""): InternalPeer {
   return directory.ofPrefix(prefix, undefined, "operator").peer;
 }
 

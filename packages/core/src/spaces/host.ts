@@ -11,7 +11,8 @@ import { hostname } from "node:os";
 import type { PeerId, ProcessId, Role } from "@yarrow/protocol";
 import type { ReplicaConfig, SubscriberId } from "@yarrow/replica";
 import type { UserLimitOptions } from "../api/auth.ts";
-import type { Peer, PeerEvents } from "../api/peer.ts";
+import type { InternalEvents, InternalPeer } from "../api/internal.ts";
+import type { PeerEvents } from "../api/peer.ts";
 import type { SpaceList } from "../api/spaces.ts";
 import type { PeerStatus } from "../api/status.ts";
 import { signInKeysOf } from "../auth/token-authorize.ts";
@@ -88,7 +89,7 @@ export class Host {
   readonly processId: ProcessId = randomBytes(8).toString("hex") as ProcessId;
   readonly listeners: PeerListeners;
   readonly frontend: ProcessFrontend;
-  readonly peer: Peer;
+  readonly peer: InternalPeer;
   readonly readiness: Readiness;
   readonly #parts: HostParts;
   readonly #problems: Problems;
@@ -99,7 +100,7 @@ export class Host {
   readonly #spaces: SpaceSet;
   readonly #authentication: Authentication | undefined;
   readonly #stopAuthentication: (() => void) | undefined;
-  #root: Peer | undefined;
+  #root: InternalPeer | undefined;
   #nextSubscriber: SubscriberId = 1;
   #isStarting = true;
   #closing: Promise<void> | undefined;
@@ -211,7 +212,7 @@ export class Host {
     this.#closing.catch(ignoreFailedHandOver);
   }
 
-  async #shutDown<Event extends "closed" | "failed">(event: Event, value: PeerEvents[Event]): Promise<void> {
+  async #shutDown<Event extends "closed" | "failed">(event: Event, value: InternalEvents[Event]): Promise<void> {
     // Handlers read through the host, so it must still be open while they get their last events.
     const draining = event === "closed" ? this.directory.running().flatMap(({ drain }) => drain() ?? []) : [];
     if (draining.length > 0) await Promise.all(draining);
@@ -283,7 +284,7 @@ export class Host {
     if (uncopied !== undefined) log({ level: "warn", message: uncopied, fields: { space } });
   }
 
-  #forwardEvents(peer: Peer): void {
+  #forwardEvents(peer: InternalPeer): void {
     for (const event of FORWARDED) peer.on(event, (value) => this.listeners.emit(event, value));
   }
 

@@ -7,7 +7,7 @@
 import { YarrowError } from "@yarrow/protocol";
 import type { Role } from "@yarrow/protocol";
 import { clearTimeout, setTimeout, withoutContext } from "../base/time/background.ts";
-import type { Peer } from "../api/peer.ts";
+import type { InternalPeer } from "../api/internal.ts";
 import type { SpaceStatus } from "../api/spaces.ts";
 import { messageOf } from "../base/errors/error-message.ts";
 import type { LogLine } from "../base/monitoring/log.ts";
@@ -28,7 +28,7 @@ export interface SpacePlan {
   readonly peers: readonly string[];
   /** Identifies the options that need a restart when they change. */
   readonly identity: string;
-  readonly start: (hosting: Hosting) => Promise<Peer>;
+  readonly start: (hosting: Hosting) => Promise<InternalPeer>;
 }
 
 export interface SpaceParts {
@@ -46,7 +46,7 @@ export class Space {
   failure: SpaceStatus["failure"];
   readonly #parts: SpaceParts;
   #plan: SpacePlan;
-  #peer: Peer | undefined;
+  #peer: InternalPeer | undefined;
   #attempt: Promise<void> | undefined;
   #timer: NodeJS.Timeout | undefined;
   #retryMs = RETRY_FIRST_MS;

@@ -11,6 +11,7 @@ import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { Peer } from "@yarrow/core";
+import type { InternalOptions } from "@yarrow/core/command";
 import Database from "better-sqlite3";
 import * as Y from "yjs";
 import { median, seededRandom } from "../../measuring/statistics.ts";
@@ -96,7 +97,7 @@ function setClocksBack(ms: number): void {
 async function open(data: string, history: { historyMs?: number } = {}): Promise<Peer> {
   // Yarrow keeps the clock that it finds when it is imported.
   const { createPeer } = await import("@yarrow/core");
-  const limits = { sweepIntervalMs: 100, sweepDocumentsMax: 1_000, ...history };
+  const limits: InternalOptions["limits"] = { sweepIntervalMs: 100, sweepDocumentsMax: 1_000, ...history };
   return createPeer({ data, cluster: CLUSTER, discovery: false, authors: true, durability: "normal", limits, yjs: Y });
 }
 

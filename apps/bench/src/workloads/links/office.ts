@@ -1,5 +1,6 @@
 /** One office daemon with many metered sites. The sites are real peers, which share this process. */
 import { type Peer, createPeer } from "@yarrow/core";
+import type { InternalPeer } from "@yarrow/core/command";
 import { processorSeconds } from "../../measuring/processor-time.ts";
 import { residentMB } from "../../measuring/resident-memory.ts";
 import { makeScratch } from "../../scratch.ts";
@@ -50,5 +51,5 @@ export async function measureOffice(count: number, share: number) {
 }
 
 function commits(site: Peer): Promise<void> {
-  return new Promise((resolve) => site.on("fact", ({ kind }) => kind === "committed" && resolve()));
+  return new Promise((resolve) => (site as InternalPeer).on("fact", ({ kind }) => kind === "committed" && resolve()));
 }

@@ -1,8 +1,9 @@
 /** `yarrow export --format markdown` or `text`: writes each page as a file, in a folder for each part of its name. */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { countDocuments, spaceOf, YarrowError } from "@yarrow/core";
-import { loadMarkdownExport, removeAsync, syncFolder } from "@yarrow/core/command";
+import { YarrowError } from "@yarrow/core";
+import { loadMarkdownExport, removeAsync, spaceOf, syncFolder } from "@yarrow/core/command";
+import { countDocuments } from "@yarrow/core/export-documents";
 import type { ExitCode } from "../../exit-code.ts";
 import { onStopSignal } from "../../signals.ts";
 import { printable } from "../../terminal/paint.ts";

@@ -90,11 +90,6 @@ export function collectWhenIdle(
   };
 }
 
-/** The name and signature under which release 0.1.0 exported {@link collectWhenIdle}. */
-export function collectWhenCalm(collect: NodeJS.GCFunction | undefined, intervalMs?: number): () => void {
-  return collectWhenIdle(collect, { intervalMs });
-}
-
 /** Avoids `process.memoryUsage`, which opens a file and so throws when connections have taken all file descriptors. */
 function heapBytes(): { held: number; used: number } {
   const heap = getHeapStatistics();
