@@ -23,6 +23,7 @@ export default defineConfig({
     ["style", {}, colours],
   ],
   srcDir: root,
+  srcExclude: ["lib/**", "test-results/**", "apps/peer/test/**"],
   outDir: "dist",
   cacheDir: "node_modules/.cache",
   rewrites: { "README.md": "index.md" },
