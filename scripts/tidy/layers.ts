@@ -27,7 +27,7 @@ const LAYERS: readonly Layer[] = [
     below: ["protocol", "replica"],
     libraries: ["diff", "lib0", "markdown-it", "node:buffer", "node:crypto", "prosemirror-model", "yjs"],
   },
-  { name: "client", below: ["replica", "content"] },
+  { name: "client", below: ["protocol", "replica", "content"] },
   { name: "core", below: ["protocol", "replica", "relay", "content", "client"] },
   { name: "simulator", below: ["protocol", "replica", "relay"] },
   { name: "peer", below: ["protocol", "replica", "relay", "core"] },

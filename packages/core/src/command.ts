@@ -77,7 +77,7 @@ export { normalOrigin } from "./auth/origins.ts";
 export { checkImport, checkImportState, joinUpdates } from "./documents/prepare-import.ts";
 export { decodeChunks, decodeCommentedText, decodeLeniently, decodeSavedText } from "./base/text/text-decoding.ts";
 export { defaultRootCandidates } from "@yarrow/content/default-root";
-export { COPIES_MAX, isProblemPart, lastErasure, readPeerAddress, YarrowError } from "@yarrow/protocol";
+export { COPIES_MAX, isAlive, isProblemPart, lastErasure, readPeerAddress, YarrowError } from "@yarrow/protocol";
 
 /** See `archive/open-archive.ts`, which is loaded on demand. */
 export async function archivedReplicas(url: string): Promise<string[]> {

@@ -1,5 +1,6 @@
 /** Decoders for the fields that several messages share, so that each is validated in one place. */
-import type { DocumentKey, Incarnation } from "./ids.ts";
+import type { DocumentKey } from "./ids.ts";
+import type { Incarnation } from "./incarnation.ts";
 import { ADDRESS_BYTES_MAX, FENCE_IDS_MAX, NAME_BYTES_MAX } from "./limits.ts";
 import type { Reader } from "./reader.ts";
 

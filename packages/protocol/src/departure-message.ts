@@ -2,7 +2,7 @@
 import * as read from "./decode-fields.ts";
 import type { Encoder } from "./encode-fields.ts";
 import { blob, list, text, uint } from "./encode-fields.ts";
-import type { Incarnation } from "./ids.ts";
+import type { Incarnation } from "./incarnation.ts";
 import { BATCH_DOCUMENTS_MAX, DOCUMENT_BYTES_MAX } from "./limits.ts";
 import type { Reader } from "./reader.ts";
 

@@ -26,26 +26,3 @@ export type ClusterId = Brand<string, "ClusterId">;
  * digits.
  */
 export type DocumentKey = Brand<string, "DocumentKey">;
-
-/**
- * Counts a name's creations and deletions: odd means it exists, even means deleted, and 0 never existed. The larger
- * value wins.
- */
-export type Incarnation = number;
-
-/** Whether a document exists in this incarnation. */
-export function isAlive(incarnation: Incarnation): boolean {
-  return incarnation % 2 === 1;
-}
-
-/**
- * An erasure advances the incarnation to the next multiple of this number. It therefore replicates like any deletion,
- * even through releases without erasure, and a peer that was offline can detect it from the incarnation alone. A name
- * that is deleted half a million times also reaches such a multiple.
- */
-export const ERASURE_STEP = 2 ** 20;
-
-/** The incarnation of the last erasure, or 0 if there was none. No disk may keep content from before it. */
-export function lastErasure(incarnation: Incarnation): Incarnation {
-  return incarnation - (incarnation % ERASURE_STEP);
-}

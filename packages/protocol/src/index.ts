@@ -1,5 +1,5 @@
-export type { ClusterId, DocumentKey, Incarnation, PeerId, ProcessId } from "./ids.ts";
-export { ERASURE_STEP, isAlive, lastErasure } from "./ids.ts";
+export type { ClusterId, DocumentKey, PeerId, ProcessId } from "./ids.ts";
+export * from "./incarnation.ts";
 export type { ProblemPart } from "./problems.ts";
 export { isProblemPart, PROBLEMS } from "./problems.ts";
 export type { YarrowErrorCode, YarrowErrorOptions } from "./error.ts";

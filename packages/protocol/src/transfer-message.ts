@@ -1,5 +1,5 @@
 /** Messages that save bytes on a slow or unreliable line. Each needs a feature bit in the receiver's hello. */
-import type { Incarnation } from "./ids.ts";
+import type { Incarnation } from "./incarnation.ts";
 
 export type TransferMessage = Deflated | Kept | Remainder;
 

@@ -1,6 +1,7 @@
 /**
  * The end of a run: heals all faults, reads all stored data, waits for the cluster to go idle, and runs every checker.
  */
+import { isAlive } from "@yarrow/protocol";
 import { checkAlongRules, findLag, findUnreportedGap } from "./checkers/along-rules.ts";
 import { checkAwareness } from "./checkers/awareness.ts";
 import { checkStoredBounds } from "./checkers/bounds.ts";
@@ -52,7 +53,7 @@ export function checkEnd(cluster: Cluster): void {
   const { peers } = cluster;
   const agreed = checkConvergence(peers);
   for (const [name, { document, digest }] of agreed) {
-    if (document.row.incarnation % 2 === 1) cluster.authorship.checkContent(name, document, digest);
+    if (isAlive(document.row.incarnation)) cluster.authorship.checkContent(name, document, digest);
   }
   cluster.ledger.check();
   // All data has been read by now, so no corruption may remain.

@@ -7,7 +7,14 @@
  * only under its own client ids, deletes nothing, and forges awareness only for clients that do not exist.
  */
 import type { DocumentSummary, Incarnation, Message, NodeContent, PeerId, ProcessId } from "@yarrow/protocol";
-import { decodeFrame, encodeFrame, encodeMessage, FINGERPRINT_VERSION, PROTOCOL_VERSION } from "@yarrow/protocol";
+import {
+  decodeFrame,
+  encodeFrame,
+  encodeMessage,
+  FINGERPRINT_VERSION,
+  isAlive,
+  PROTOCOL_VERSION,
+} from "@yarrow/protocol";
 import { PROTOCOL_VERSION_MIN, REVOCATIONS_ROUND } from "@yarrow/protocol";
 import type { DocumentRow } from "@yarrow/replica";
 import * as Y from "yjs";
@@ -226,7 +233,7 @@ export class Hostile {
 
   /** Sends its own content to a writer, often with dependencies that never arrive. */
   #write(peer: SimulatedPeer, row: DocumentRow | undefined, origin: ProcessId, sequence: number): void {
-    if (peer.role !== "writer" || row === undefined || row.incarnation % 2 === 0) return;
+    if (peer.role !== "writer" || row === undefined || !isAlive(row.incarnation)) return;
     // Sometimes send enough to exceed the document's limit on pending bytes.
     const long = this.#random.chance(0.2) ? 3_000 : 4;
     const update = this.#next(row, this.#random.chance(0.7) ? 1 : 0, long);

@@ -2,7 +2,7 @@
  * The known faults that a run can meet, by the titles of their rows in the guarantees. Each condition says whether a
  * violation is the one that its row describes. `fault-scenes.ts` shows them all.
  */
-import { targetOf } from "../../src/wire/collection-protocol.ts";
+import { writtenIncarnation } from "@yarrow/protocol/incarnation";
 import { wordsIn } from "./words.ts";
 
 /** A session's request that has left before a deletion was answered arrives within this time. */
@@ -71,9 +71,9 @@ function rivalsOf(ledger, word, change, until): string[] {
   const isConcurrent = (one) => one.patch.note && !one.seen.has(word) && !change.seen.has(one.patch.note);
   if (patch.note === word) return others.filter(isConcurrent).map((one) => one.patch.note);
   if (!wordsIn(patch.marks).includes(word)) return [];
-  const recordOf = (mark) => targetOf(ledger.arrivalsOf(mark, name)[0]);
+  const recordOf = (mark) => writtenIncarnation(ledger.arrivalsOf(mark, name)[0]);
   const isMergedFromLaterRecord = (mark) =>
-    recordOf(mark) > recordOf(word) && ledger.arrivalsOf(mark, name).map(targetOf).includes(recordOf(word));
+    recordOf(mark) > recordOf(word) && ledger.arrivalsOf(mark, name).map(writtenIncarnation).includes(recordOf(word));
   return others.flatMap((one) => wordsIn(one.patch.marks)).filter(isMergedFromLaterRecord);
 }
 
@@ -122,7 +122,8 @@ function wasDeletedInEarlierIncarnation(ledger, { name, word, change, deletion }
   const isUnsaved = ({ words }) => !savedEarlier.some((write) => write.words.includes(words[0]));
   const isOfOtherTab = (one) => one.patch && one.tab !== change.tab && one.at <= deletion.at && isUnsaved(one);
   const deletions = writes.filter(({ isDeletion, at }) => isDeletion && at >= deletion.at);
-  const isForEarlierRecord = ({ incarnation }) => targetOf(incarnation) < targetOf(creation.incarnation);
+  const isForEarlierRecord = ({ incarnation }) =>
+    writtenIncarnation(incarnation) < writtenIncarnation(creation.incarnation);
   const hasMissed = deletions.length > 0 && deletions.every(isForEarlierRecord);
   return wasDenied && hasMissed && ledger.changes.filter(isOfDevice).some(isOfOtherTab);
 }
@@ -140,7 +141,7 @@ function wasCreatedAgainBesideDocument(ledger, { name, word, change }): boolean 
  */
 function wasSavedInLaterRecord(ledger, { word, change }): boolean {
   const { name, photo, tab, shown, at } = change;
-  const recordsOf = (one) => ledger.arrivalsOf(one, name).map(targetOf);
+  const recordsOf = (one) => ledger.arrivalsOf(one, name).map(writtenIncarnation);
   const isLaterThan = (record) => recordsOf(word).some((one) => one > record);
   if (photo.pickedIn !== undefined) return isLaterThan(photo.pickedIn);
   const earlier = ledger.changes.slice(0, ledger.changes.indexOf(change));

@@ -1,12 +1,12 @@
 /** What was written, what each user had seen by then, and the excuses for a word's absence. README.md lists them. */
 import * as Y from "yjs";
+import { writtenIncarnation } from "@yarrow/protocol/incarnation";
 import { EARLY_PATCH_MS } from "../../src/wire/collection-limits.ts";
-import { targetOf } from "../../src/wire/collection-protocol.ts";
 import { now } from "./time.ts";
 import { wordsIn, wordsInBase64, wordsOf } from "./words.ts";
 
 const isSameRecord = (one, other) =>
-  one.name === other.name && targetOf(one.incarnation) === targetOf(other.incarnation);
+  one.name === other.name && writtenIncarnation(one.incarnation) === writtenIncarnation(other.incarnation);
 
 /** Whether a blind change may still be applied to a record that arrives now. */
 const mayAwaitRecord = ({ promise, patch, isOnline, endedAt }) =>
@@ -92,7 +92,9 @@ export class Ledger {
 
   /** Notes which record the device knows under the name, when its user adds a photo without a patch. */
   picked({ device }, name, photo): void {
-    this.#picked.push(Object.assign(photo, { pickedIn: targetOf(this.#heard.get(`${device.user} ${name}`) ?? 0) }));
+    this.#picked.push(
+      Object.assign(photo, { pickedIn: writtenIncarnation(this.#heard.get(`${device.user} ${name}`) ?? 0) }),
+    );
   }
 
   /** The incarnations that the name had at the peers when the word reached them there. */
@@ -173,7 +175,7 @@ export class Ledger {
 
   /** Whether the device knows of an end of this name that comes after `incarnation`. */
   knowsLaterEnd(device, name, incarnation): boolean {
-    return (this.#heard.get(`${device.user} ${name}`) ?? 0) > targetOf(incarnation);
+    return (this.#heard.get(`${device.user} ${name}`) ?? 0) > writtenIncarnation(incarnation);
   }
 
   /** `left` has the words that a peer still has, and `incarnationOf` gives the latest incarnation of a name. */

@@ -2,7 +2,7 @@
  * Computes the rows that a base holds for each document. Most documents have one. Further rows hold recent deletions
  * (`deleted-content.ts`), and edits that a rename or a deletion had not seen (`ended.ts`).
  */
-import { isAlive } from "@yarrow/protocol";
+import { deletionOf, isAlive } from "@yarrow/protocol";
 import { MERGED_LIMITS, decodeFence, encodeFence, scanUpdate } from "@yarrow/replica";
 import type { ArchiveReader, KeyRange } from "./archive-reader.ts";
 import { createRow } from "./archive-row.ts";
@@ -65,7 +65,7 @@ function baseDocumentOf(document: ArchivedDocument, rules: BaseRules): BaseDocum
   const ended = keptEndings(document, whole, rules).flatMap(({ atMs, ...ending }) => {
     const row = { key, name, arrivedMs: atMs };
     // Without the time of its end, the next base would take the latest change of the name for it.
-    const next = ending.incarnation + 1;
+    const next = deletionOf(ending.incarnation);
     const end = next < incarnation ? [createRow({ ...row, incarnation: next })] : [];
     return [createRow({ ...row, ...ending }), ...end];
   });

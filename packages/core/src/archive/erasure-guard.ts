@@ -12,7 +12,7 @@
  *    objects before it removes the note (`eraser.ts`).
  */
 import { hash } from "node:crypto";
-import { isAlive, YarrowError } from "@yarrow/protocol";
+import { deletionOf, isAlive, YarrowError } from "@yarrow/protocol";
 import type { DocumentKey, Incarnation } from "@yarrow/protocol";
 import { decodeFence, encodeFence, MERGED_LIMITS, scanUpdate } from "@yarrow/replica";
 import { forEachConcurrently } from "../base/concurrency/concurrently.ts";
@@ -190,7 +190,7 @@ function hashOf(name: string): string {
 }
 
 function withoutContent({ key, name, incarnation, arrivedMs, update, fence }: ArchiveRow): ArchiveRow {
-  const header = { key, name, incarnation: incarnation + 1, arrivedMs };
+  const header = { key, name, incarnation: deletionOf(incarnation), arrivedMs };
   if (update.length === 0) return createRow({ ...header, fence });
   const writers = scanUpdate(update, MERGED_LIMITS).sections.map(({ client }) => client);
   return createRow({ ...header, fence: encodeFence(new Set([...decodeFence(fence), ...writers])) });

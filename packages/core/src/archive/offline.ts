@@ -1,5 +1,5 @@
 /** The public API for restoring, verifying and listing an archive without a running peer. */
-import { YarrowError } from "@yarrow/protocol";
+import { isAlive, YarrowError } from "@yarrow/protocol";
 import type { ClusterId } from "@yarrow/protocol";
 import { compareNames, isReservedName } from "@yarrow/replica";
 import { runInBackupThread } from "../backup/run-backup.ts";
@@ -178,7 +178,7 @@ async function listOne(
     for (const { name, rows } of documents) {
       if (!name.startsWith(prefix)) continue;
       const { incarnation, changedMs } = lastOf(rows, timeMs);
-      const state = incarnation % 2 === 1 ? "alive" : "deleted";
+      const state = isAlive(incarnation) ? "alive" : "deleted";
       if (incarnation === 0 || isReservedName(name) || (state === "deleted" && !deleted)) continue;
       listed.push({ name, state, incarnation, changedAt: new Date(changedMs) });
     }

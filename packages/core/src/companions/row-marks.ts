@@ -3,7 +3,7 @@
  * so no peer has the deletion without them. Their texts are part of the stored format.
  */
 import { createHash } from "node:crypto";
-import { isAlive } from "@yarrow/protocol";
+import { lastDeletion } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { rowMark } from "@yarrow/replica";
 import type { Store } from "@yarrow/replica";
@@ -63,12 +63,12 @@ export function isAbsenceRecorded(store: Documents, deletion: NamedIncarnation):
 
 /** A fence for another cluster or space, which gets no records, and so needs the row's absence as a mark. */
 export function withAbsence(store: Documents, document: NamedIncarnation, fence: ReadonlySet<number>): number[] {
-  const deletion = lastDeletion(document);
+  const deletion = namedDeletion(document);
   if (deletion.incarnation === 0 || !isAbsenceRecorded(store, deletion)) return [...fence];
   return [...new Set(fence).add(markOfFact(deletion.incarnation, "absent"))].sort((left, right) => left - right);
 }
 
-/** Its incarnation is 0 if the name has never been deleted. */
-export function lastDeletion({ name, incarnation }: NamedIncarnation): NamedIncarnation {
-  return { name, incarnation: isAlive(incarnation) ? incarnation - 1 : incarnation };
+/** The last deletion of the name. Its incarnation is 0 if there was none. */
+export function namedDeletion({ name, incarnation }: NamedIncarnation): NamedIncarnation {
+  return { name, incarnation: lastDeletion(incarnation) };
 }

@@ -3,7 +3,7 @@
  * `seed.ts` in the replica package explains why.
  */
 import { isUint8Array } from "node:util/types";
-import { YarrowError, isAlive } from "@yarrow/protocol";
+import { isAlive, writtenIncarnation, YarrowError } from "@yarrow/protocol";
 import { checkName, doWork, seedUpdate } from "@yarrow/replica";
 import type { Incarnation } from "@yarrow/protocol";
 import type { HandleHost } from "./document-handle.ts";
@@ -46,7 +46,7 @@ export class Seeds {
       const prepared = await prepare(pool, name, await asEncodingV1(pool, name, given));
       if (prepared === undefined) return false;
       options.signal?.throwIfAborted();
-      const update = seedUpdate(prepared, name, incarnation + 1);
+      const update = seedUpdate(prepared, name, writtenIncarnation(incarnation));
       const { state } = await document.submit({ update, incarnation, stateVector: EMPTY_STATE }, options);
       return state === "saved" || undefined;
     });

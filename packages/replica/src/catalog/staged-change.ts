@@ -2,6 +2,7 @@
  * The uncommitted change that one batch makes to one document. It is written as one log row, then delivered as one
  * client frame and one peer message.
  */
+import { deletionOf } from "@yarrow/protocol";
 import type { DocumentState } from "../effect.ts";
 import type { Broadcast, Incarnation, Segment, YarrowError } from "@yarrow/protocol";
 import type { Contribution } from "../document/lattice/contribution.ts";
@@ -136,7 +137,7 @@ export class StagedChange {
   /** Call it after a local request has moved the document. An erasure names no user, because its row never expires. */
   movedBy(actor: Actor): void {
     const { alive, incarnation } = this.entry;
-    const isDeletion = !alive && incarnation === this.fromIncarnation + 1;
+    const isDeletion = !alive && incarnation === deletionOf(this.fromIncarnation);
     if (isDeletion && actor !== "peer" && actor.user !== "") this.deletedBy = actor.user;
   }
 

@@ -2,6 +2,7 @@
  * The memory store's history operations: looking up rows by time and incarnation, erasing, and sweeping deleted
  * incarnations.
  */
+import { deletionOf } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { incarnationKey, snapshotKey } from "./memory-rows.ts";
 import type { MemoryRows } from "./memory-rows.ts";
@@ -78,7 +79,7 @@ export function sweepDead(rows: MemoryRows, arrivedMs: number, limit: number): n
     rows.prune(document, incarnation, Number.MAX_SAFE_INTEGER);
     for (const kind of ["head", "base"] as const) rows.snapshots.delete(snapshotKey(document, incarnation, kind));
     rows.ended.delete(incarnationKey(document, incarnation));
-    for (const sequence of rows.arrivals(document, incarnation + 1).keysAfter(0))
+    for (const sequence of rows.arrivals(document, deletionOf(incarnation)).keysAfter(0))
       rows.log.set(sequence, { ...rows.log.get(sequence)!, deletedBy: undefined });
     // The incarnation was live until `endedMs`, so history is complete without it only from then on.
     rows.forgetThrough(endedMs);

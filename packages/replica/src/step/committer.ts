@@ -1,4 +1,5 @@
 /** The commit phase of a step: writes the staged changes, delivers those that committed, and rolls back the rest. */
+import { lastDeletion } from "@yarrow/protocol";
 import type { Resumption } from "../anti-entropy/resumption.ts";
 import type { Catalog } from "../catalog/catalog.ts";
 import type { CommitOutcome } from "../catalog/commit.ts";
@@ -160,7 +161,7 @@ function isOfRevocations({ entry }: StagedChange): boolean {
 /** The name of a deleted document is used again, and the fence has gained only the new document's origin. */
 function isOnlyRecreated({ entry, fromIncarnation, fromFenceIds }: StagedChange): boolean {
   const { alive, incarnation, fence } = entry;
-  if (!alive || incarnation !== fromIncarnation + 1 || isFenceFull(fence)) return false;
+  if (!alive || lastDeletion(incarnation) !== fromIncarnation || isFenceFull(fence)) return false;
   return fence.size === fromFenceIds + 1 && originsOf(fence, incarnation).length === 1;
 }
 

@@ -1,5 +1,5 @@
 /** Stages the deletions and erasures that are requested on this replica. */
-import { ERASURE_STEP, lastErasure } from "@yarrow/protocol";
+import { deletionOf, ERASURE_STEP, lastEnded, lastErasure } from "@yarrow/protocol";
 import type { Catalog } from "../catalog/catalog.ts";
 import type { Entry } from "../catalog/entry.ts";
 import {
@@ -38,7 +38,7 @@ export function stageDeletion(
   if (!isLeft || (event.incarnation ?? incarnation) !== incarnation)
     return { type: "deleted", request, existed: false, failure: undefined };
   const staged = catalog.staged(entry);
-  const next = forGood === true ? lastErasure(incarnation) + ERASURE_STEP : incarnation + 1;
+  const next = forGood === true ? lastErasure(incarnation) + ERASURE_STEP : deletionOf(incarnation);
   const clocks = event.seen ?? entry.lattice.stateVector;
   if (forGood === true) catalog.joinFence(staged, erasedMarks(entry));
   catalog.move(staged, next, ending === undefined ? [] : endingMarks(incarnation, ending, clocks));
@@ -64,7 +64,8 @@ export function stageRecords(catalog: Catalog, names: readonly string[], marks: 
 function erasedMarks({ name, alive, incarnation, lattice, fence }: Entry): number[] {
   if (isReservedName(name)) return [];
   if (alive) return [...lattice.stateVector.keys()].map((client) => erasedMark(incarnation, client));
-  if (endingOf(fence, incarnation - 1) !== "deleted") return [];
-  const seenClock = readSeen(fence, incarnation - 1);
-  return [...fence].filter((id) => seenClock(id) > 0).map((client) => erasedMark(incarnation - 1, client));
+  const ended = lastEnded(incarnation);
+  if (endingOf(fence, ended) !== "deleted") return [];
+  const seenClock = readSeen(fence, ended);
+  return [...fence].filter((id) => seenClock(id) > 0).map((client) => erasedMark(ended, client));
 }

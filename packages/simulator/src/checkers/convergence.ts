@@ -2,7 +2,7 @@
  * Checks convergence. When idle, all peers have equal roots, records and content, and every tab and embedded handle
  * shows that content.
  */
-import { toHex } from "@yarrow/protocol";
+import { isAlive, toHex } from "@yarrow/protocol";
 import { contentDigest } from "@yarrow/replica";
 import type { InspectedDocument } from "@yarrow/replica";
 import * as Y from "yjs";
@@ -51,7 +51,7 @@ export function checkEditor(editor: Editor, what: string, agreed: ReadonlyMap<st
   const update = Y.encodeStateAsUpdate(editor.doc);
   const shown = contentDigest([update], new Uint8Array(0));
   const known = agreed.get(editor.name);
-  const alive = known !== undefined && known.document.row.incarnation % 2 === 1;
+  const alive = known !== undefined && isAlive(known.document.row.incarnation);
   const expected = alive ? known.digest : contentDigest([], new Uint8Array(0));
   if (shown === expected) return;
   violated(

@@ -11,7 +11,7 @@
  * fences the clients it knew. Until they reconnect, a tab known only to the other peer is let in. That is counted, not
  * forbidden.
  */
-import { lastErasure } from "@yarrow/protocol";
+import { isAlive, lastErasure } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import type { DocumentRow } from "@yarrow/replica";
 import type { Counters } from "../counters.ts";
@@ -137,7 +137,7 @@ export class Deletions implements Witness {
     const highest = this.#highest.get(name) ?? 0;
     if (incarnation <= highest) return;
     this.#highest.set(name, incarnation);
-    if (incarnation % 2 === 1) {
+    if (isAlive(incarnation)) {
       if (incarnation > 1) this.#counters.recreations++;
       return;
     }

@@ -1,7 +1,7 @@
 /** Turns merge patches into the content of an edit. */
 import * as Y from "yjs";
+import { writtenIncarnation } from "@yarrow/protocol/incarnation";
 import { clientError } from "../../base/store.ts";
-import { targetOf } from "../../wire/collection-protocol.ts";
 import { fieldOf, isJsonObject, isSameJson } from "../json.ts";
 import type { JsonObject } from "../json.ts";
 import { applyPatch } from "../patch.ts";
@@ -51,7 +51,7 @@ export function changeOf(
     try {
       for (const patch of patches) {
         const before = writesUnchanged && read();
-        applyPatch(doc, patch, isKnown ? { name, incarnation: targetOf(snapshot.incarnation) } : undefined);
+        applyPatch(doc, patch, isKnown ? { name, incarnation: writtenIncarnation(snapshot.incarnation) } : undefined);
         if (before) force(doc.getMap(ROOT), patch as JsonObject, before, read());
       }
     } catch (cause) {

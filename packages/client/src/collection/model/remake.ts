@@ -16,11 +16,11 @@
  * 3. An early patch is applied once. The store may still have it after a peer has saved it, as when the page is killed,
  *    and it would then replace later values. So it leaves a receipt in the record: a key that is set and removed.
  */
+import { lastDeletion, writtenIncarnation } from "@yarrow/protocol/incarnation";
 import { digest } from "lib0/hash/sha256";
 import { encodeUtf8 } from "lib0/string";
 import * as Y from "yjs";
 import { identifying } from "../../base/record-writers.ts";
-import { targetOf } from "../../wire/collection-protocol.ts";
 import { isSameJson } from "../json.ts";
 import type { JsonObject } from "../json.ts";
 import { EMPTY_UPDATE, load, mergeStates, record, writersOf } from "../updates.ts";
@@ -78,7 +78,7 @@ export function areApplied(edits: readonly Edit[], state: Uint8Array | undefined
  * not seen the `present` document of the name, so the new edit is concurrent with all of that.
  */
 export function remakeAsNewRecord(edits: readonly Edit[], present: Identity): Edit | undefined {
-  const edit = remakeOnEmptyBase(edits, { incarnation: targetOf(present.incarnation) - 1, cluster: present.cluster });
+  const edit = remakeOnEmptyBase(edits, { incarnation: lastDeletion(present.incarnation), cluster: present.cluster });
   const creator = afterLastDeletion(edits)[0]?.creator;
   if (!edit || creator === undefined) return edit;
   const heir = load(undefined);
@@ -110,7 +110,7 @@ export function remakeDeletion(deletion: Edit, heir: Snapshot): Edit | undefined
  */
 export function redirectDeletion(deletion: Edit, saved: Snapshot): Edit | undefined {
   const { state, ...source } = saved;
-  if (!state || saved.incarnation <= targetOf(deletion.incarnation)) return undefined;
+  if (!state || saved.incarnation <= writtenIncarnation(deletion.incarnation)) return undefined;
   const writers = new Set(writersOf(state));
   if (!identifying(writersOf(deletion.base)).some((writer) => writers.has(writer))) return undefined;
   return { ...deletion, ...source, id: `${deletion.id}+${saved.incarnation}`, refused: undefined };

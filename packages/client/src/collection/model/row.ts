@@ -3,8 +3,9 @@
  * Rows are stored and sent to other tabs as they are. Those of 0.4.0 lack the optional fields.
  */
 import * as Y from "yjs";
+import { deletionOf, writtenIncarnation } from "@yarrow/protocol/incarnation";
 import { ROW_PARTS_MAX } from "../../wire/collection-limits.ts";
-import { DIGEST_LENGTH, targetOf } from "../../wire/collection-protocol.ts";
+import { DIGEST_LENGTH } from "../../wire/collection-protocol.ts";
 import { covers } from "../updates.ts";
 import { valueOf } from "../values.ts";
 
@@ -50,7 +51,7 @@ export function isSameCluster(one: Pick<Identity, "cluster">, other: Pick<Identi
 }
 
 export function isSameDocument(one: Identity, other: Identity): boolean {
-  return targetOf(one.incarnation) === targetOf(other.incarnation) && isSameCluster(one, other);
+  return writtenIncarnation(one.incarnation) === writtenIncarnation(other.incarnation) && isSameCluster(one, other);
 }
 
 /** Merges have no digest, but only grow. */
@@ -75,7 +76,15 @@ export function withTrustedCluster(row: Row): Row {
 
 /** The row of a document whose end a peer has reported without sending a row. */
 export function endOf({ name, incarnation, cluster }: Row, since: number): Row {
-  return { name, incarnation: incarnation + 1, cluster, digest: NO_DIGEST, state: undefined, value: undefined, since };
+  return {
+    name,
+    incarnation: deletionOf(incarnation),
+    cluster,
+    digest: NO_DIGEST,
+    state: undefined,
+    value: undefined,
+    since,
+  };
 }
 
 /** Each row has content that the other lacks. */

@@ -2,8 +2,9 @@
  * Joins consecutive edits of a record into one write. Committed one by one, they would show readers a value that its
  * user has already replaced. Devices join their edits themselves, unless they use the protocol of 0.4.0.
  */
-import { RECORD_BATCH_BYTES, targetOf } from "@yarrow/client/wire";
+import { RECORD_BATCH_BYTES } from "@yarrow/client/wire";
 import type { Write } from "@yarrow/client/wire";
+import { writtenIncarnation } from "@yarrow/protocol";
 import { mergeUpdates, scanUpdate } from "@yarrow/replica";
 import { covers, extentOf, fromBase64, toBase64 } from "./known-states.ts";
 
@@ -24,7 +25,10 @@ export function joinWrites(writes: readonly Write[]): { write: Write; readonly s
 
 function join(first: Write, second: Write): Write | undefined {
   if (!first.base || !first.update || !second.base || !second.update) return undefined;
-  if (targetOf(first.incarnation) !== targetOf(second.incarnation) || first.cluster !== second.cluster)
+  if (
+    writtenIncarnation(first.incarnation) !== writtenIncarnation(second.incarnation) ||
+    first.cluster !== second.cluster
+  )
     return undefined;
   // Two tabs have each created the record, and no conflict is found within a document's first update.
   if (second.creator !== undefined && second.creator !== first.creator) return undefined;

@@ -2,6 +2,7 @@
  * Decides whether another site may still send the state in which a document was deleted (`deleted-states.ts`). A deletion
  * does not say which peer made it, so every writer counts unless it cannot have that state.
  */
+import { deletionOf } from "@yarrow/protocol";
 import { readEnded } from "@yarrow/replica";
 import type { Store } from "@yarrow/replica";
 import * as Y from "yjs";
@@ -24,7 +25,7 @@ export function mayStillArrive(store: Store, name: string, version: KeptVersion,
 /** A link that brought the deletion was still open at this time: shortly before its commit, and after the one before. */
 function earliestSending(store: Store, name: string, { incarnation }: KeptVersion): number {
   const { id } = store.readDocument(name)!;
-  const [deletion] = store.readLog(id, incarnation + 1, 0, 1);
+  const [deletion] = store.readLog(id, deletionOf(incarnation), 0, 1);
   if (deletion === undefined) return -Infinity;
   const earlier = store.readLogBefore(id, deletion.sequence, 1)[0]?.arrivedMs ?? deletion.arrivedMs;
   return Math.max(deletion.arrivedMs - DELETED_STATE_WAIT_MS, earlier < deletion.arrivedMs ? earlier : -Infinity);

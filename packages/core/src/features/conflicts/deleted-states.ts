@@ -8,7 +8,7 @@
  */
 import { createHash } from "node:crypto";
 import { idSetOf, intersection } from "@yarrow/content";
-import { toHex } from "@yarrow/protocol";
+import { deletionOf, toHex } from "@yarrow/protocol";
 import { encodeCopy, endingOf, loadDoc, readEnded, readSeen } from "@yarrow/replica";
 import { separateWaiting, showCommonHistory, wasSeen } from "@yarrow/replica";
 import type { Store } from "@yarrow/replica";
@@ -112,7 +112,7 @@ function ownDeletedState(
     intersection(unseenIn(version), written).clients.size > 0;
   if (incarnationOf(store, keptRecord(name, keptId(incarnation, toHex(fingerprint)))) > 0 || versions.some(isLate))
     return undefined;
-  const deletedAt = store.readLog(row.id, incarnation + 1, 0, 1)[0]?.sequence ?? Number.POSITIVE_INFINITY;
+  const deletedAt = store.readLog(row.id, deletionOf(incarnation), 0, 1)[0]?.sequence ?? Number.POSITIVE_INFINITY;
   const files = uploadsEverOf(store, name, { deleted: true }).filter(
     (upload) => store.readDocument(descriptionName(upload))!.lastSequence < deletedAt,
   );

@@ -2,7 +2,7 @@
 import { assemble, decodeFinding, decodeIdSet, difference, encodeIdSet, openRivals } from "@yarrow/content/conflicts";
 import { idSetOf, idsOf, intersection, rangesOf, union } from "@yarrow/content/conflicts";
 import type { Finding, HiddenContent, IdSet, RivalConflict } from "@yarrow/content/conflicts";
-import { isAlive } from "@yarrow/protocol";
+import { lastAlive } from "@yarrow/protocol";
 import type { Store } from "@yarrow/replica";
 import type * as Y from "yjs";
 import type { Conflict } from "../../api/conflicts.ts";
@@ -129,11 +129,7 @@ export function resolve(
 
 export function markResolved(store: Store, name: string, ids: IdSet): StateWrite {
   const current = incarnationOf(store, name);
-  return addTo(
-    store,
-    { name, incarnation: isAlive(current) ? current : current - 1 },
-    { resolved: [encodeResolved(ids)] },
-  );
+  return addTo(store, { name, incarnation: lastAlive(current) }, { resolved: [encodeResolved(ids)] });
 }
 
 /** Adds entries to the ledger of this peer's own document in that place. */

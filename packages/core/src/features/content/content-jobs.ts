@@ -22,7 +22,7 @@ import {
 } from "@yarrow/content/algorithms";
 import type { EditTarget, EditedRoot, LateContent, RecordedEdit } from "@yarrow/content/algorithms";
 import type { HiddenByWrite } from "@yarrow/content/conflicts";
-import { YarrowError, isAlive } from "@yarrow/protocol";
+import { isAlive, lastDeletion, writtenIncarnation, YarrowError } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { decodeFence, decodeStateVector, findState, mergeUpdates, readSince } from "@yarrow/replica";
 import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
@@ -181,7 +181,7 @@ function edit(folder: string, name: string, request: ContentEdit): PreparedEdit 
 /** The first edit of the present or next incarnation, if it had written these roots. It ignores the stored content. */
 function convert(folder: string, name: string, ...requests: ContentEdit[]): Uint8Array {
   const stored = withSnapshot(folder, (store) => stateOf(store.readDocument(name)));
-  const empty = { ...stored, incarnation: writtenIncarnation(stored.incarnation) - 1, parts: [] };
+  const empty = { ...stored, incarnation: lastDeletion(stored.incarnation), parts: [] };
   return mergeUpdates(requests.map((request) => prepare(name, request, empty, empty.parts).update!));
 }
 
@@ -318,11 +318,6 @@ function emptyDocument(scope: string): Uint8Array {
 
 function load(parts: readonly Uint8Array[]): Y.Doc {
   return loadDoc(parts, new Uint8Array(), { gc: false });
-}
-
-/** A write to a document that does not exist starts the next incarnation. */
-function writtenIncarnation(incarnation: Incarnation): number {
-  return isAlive(incarnation) ? incarnation : incarnation + 1;
 }
 
 function readCurrent(store: SqliteStore, name: string, request?: ContentEdit): Current {

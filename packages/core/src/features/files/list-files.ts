@@ -1,5 +1,5 @@
 /** Reads the files of a document from the store, and gives each of them one id. */
-import { isAlive } from "@yarrow/protocol";
+import { isAlive, lastAlive } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import type { Store } from "@yarrow/replica";
 import { nextTurn } from "../../base/time/background.ts";
@@ -48,7 +48,7 @@ const SUFFIX = "~";
 /** The incarnation of a name's latest document, alive or deleted. It is negative if there has been none. */
 export function latestIncarnation(store: Store, name: string): Incarnation {
   const current = incarnationOf(store, name);
-  return isAlive(current) ? current : current - 1;
+  return lastAlive(current);
 }
 
 /** It reads no descriptions. */

@@ -1,5 +1,5 @@
 /** Records that a document has been restored from a deleted one of the same name, whose files it then has. */
-import { isAlive, lastErasure } from "@yarrow/protocol";
+import { isAlive, lastErasure, writtenIncarnation } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { restoredMarks } from "@yarrow/replica";
 import type { Store } from "@yarrow/replica";
@@ -21,7 +21,7 @@ export async function markRestored(
   source: Incarnation,
   before: Incarnation,
 ): Promise<void> {
-  const incarnation = isAlive(before) ? before : before + 1;
+  const incarnation = writtenIncarnation(before);
   const row = store.readDocument(name);
   if (row === undefined || row.incarnation < incarnation) return;
   if (!isAlive(source) || source >= incarnation || source < lastErasure(incarnation)) return;

@@ -3,7 +3,7 @@
  * revert is then applied as an ordinary edit.
  */
 import { isDate } from "node:util/types";
-import { YarrowError, isAlive } from "@yarrow/protocol";
+import { isAlive, writtenIncarnation, YarrowError } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
 import type { HistoryEntry, RevertEdit, Store } from "@yarrow/replica";
 import type * as Y from "yjs";
@@ -111,7 +111,7 @@ export class PeerHistory {
     writer.check(name, options);
     const current = (): number => store.readDocument(name)?.incarnation ?? 0;
     const requested = current();
-    const last = isAlive(requested) ? requested : requested + 1;
+    const last = writtenIncarnation(requested);
     const assertNotDeleted = (): void => {
       if (current() <= last) return;
       throw new YarrowError("YARROW_DOCUMENT_DELETED", `${name} was deleted or renamed while it was being restored`, {

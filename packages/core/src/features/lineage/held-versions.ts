@@ -1,5 +1,5 @@
 /** Finds the versions that are stored under a name, or were until a rename moved them, and says where each belongs. */
-import { isAlive, lastErasure } from "@yarrow/protocol";
+import { isAlive, lastAlive, lastErasure } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { encodeCopy, pastRecord, readEnded } from "@yarrow/replica";
 import type { DocumentRow, Store } from "@yarrow/replica";
@@ -58,7 +58,7 @@ export function identityOf({ store, reader, lineages }: Planning, version: HeldV
 export function readLast(store: Store, row: DocumentRow): Uint8Array | undefined {
   const alive = readAlive(store, row.name);
   if (alive !== undefined) return encodeCopy(alive.parts(), alive.deleteSet(), false);
-  const parts = readEnded(store, row, row.incarnation - 1);
+  const parts = readEnded(store, row, lastAlive(row.incarnation));
   if (parts.length === 0) return undefined;
   return encodeCopy(parts, pastRecord({ parts }, store.readClusterId()!).deleteSet, false);
 }

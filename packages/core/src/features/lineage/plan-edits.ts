@@ -2,7 +2,7 @@
  * Rescues this peer's last state of each ended incarnation. It is merged into the document's new names. Where a
  * deletion or the rename of another document ended it instead, without having seen all of it, it is kept as a version.
  */
-import { equalBytes, isAlive } from "@yarrow/protocol";
+import { deletionOf, equalBytes, isAlive, writtenIncarnation } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { MERGED_LIMITS, compactUpdates, compareNames, contributionOf, encodeCopy } from "@yarrow/replica";
 import { endingOf, isFenceFull, originMark, readEnded, scanUpdate, separateWaiting, wasSeen } from "@yarrow/replica";
@@ -31,7 +31,7 @@ export function planEdits(planning: Planning, { doneThrough, isOverdue }: Progre
     if (!isAlive(incarnation)) continue;
     if (!isMarked(fence, incarnation) && !lineage?.to.length) continue;
     if (lineage?.to.length && lineage.sequence <= doneThrough) {
-      const [deletion] = store.readLog(row.id, incarnation + 1, 0, 1);
+      const [deletion] = store.readLog(row.id, deletionOf(incarnation), 0, 1);
       if (deletion !== undefined && deletion.sequence <= doneThrough) continue;
     }
     const parts = readEnded(store, row, incarnation);
@@ -107,10 +107,10 @@ function missingFrom(store: Store, name: string, last: LastState): Pick<StateWri
 /** Two sites have renamed the document in a circle, so no name has it. Every peer gives it the first free one. */
 function revive(planning: Planning, last: LastState, cycle: readonly NamedIncarnation[]): void {
   const { store, plan } = planning;
-  const free = cycle.filter(({ name, incarnation }) => incarnationOf(store, name) === incarnation + 1);
+  const free = cycle.filter(({ name, incarnation }) => incarnationOf(store, name) === deletionOf(incarnation));
   const [source] = free.sort((left, right) => compareNames(left.name, right.name));
   if (source === undefined) return keep(planning, last, last, true);
-  const target = { name: source.name, incarnation: source.incarnation + 2 };
+  const target = { name: source.name, incarnation: writtenIncarnation(deletionOf(source.incarnation)) };
   const update = encodeCopy(last.parts, last.deleteSet, store.readKeepDeleted() === "now");
   const records = [begunRecord(source, target), ...renamedRecords(source, target)];
   const fence = last.origins.map((origin) => originMark(target.incarnation, origin));

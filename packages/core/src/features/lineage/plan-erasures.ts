@@ -2,7 +2,7 @@
  * Erases single incarnations of a name, because the document in them was erased under another name. Erasing the whole
  * name instead would also destroy a different document that has the name now, or gets it at a disconnected site.
  */
-import { ERASURE_STEP, lastErasure } from "@yarrow/protocol";
+import { deletionOf, ERASURE_STEP, lastErasure } from "@yarrow/protocol";
 import { incarnationOf } from "../../documents/reader.ts";
 import { erasedRecords } from "../../companions/records.ts";
 import type { Erasure, NamedIncarnation } from "../../companions/records.ts";
@@ -25,7 +25,8 @@ export function planErasures(planning: Planning, versions: readonly HeldVersion[
     }
     if (row.incarnation < incarnation) plan.waits = true;
     else if (reader.following(ownIdentity(store, place)).lineageOf(place).erased === undefined) continue;
-    else if (row.incarnation === incarnation) plan.writes.push({ name: row.name, incarnation: incarnation + 1 });
+    else if (row.incarnation === incarnation)
+      plan.writes.push({ name: row.name, incarnation: deletionOf(incarnation) });
     else if (incarnation > lastErasure(row.incarnation)) plan.purges.push(incarnation);
   }
   for (const { description, holder, carrier = holder, about, state } of versions) {

@@ -4,7 +4,7 @@
  * A moved companion gets the incarnation of the document that holds it. A version that returns to a name therefore wins
  * over the deletion with which it left that name, in whichever order peers learn of the two.
  */
-import { ERASURE_STEP, isAlive, lastErasure } from "@yarrow/protocol";
+import { deletionOf, ERASURE_STEP, isAlive, lastEnded, lastErasure } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { documentKey, originsOf } from "@yarrow/replica";
 import type { Store } from "@yarrow/replica";
@@ -99,7 +99,7 @@ function removalsUpstream({ store, reader }: Planning): IsRemoved {
 function formerHolders(reader: LineageReader, start: NamedIncarnation): NamedIncarnation[] {
   const visited = new Map([[idOf(start), start]]);
   for (const place of visited.values()) {
-    const before = { name: place.name, incarnation: place.incarnation - 2 };
+    const before = { name: place.name, incarnation: lastEnded(place.incarnation) };
     const isCarried = before.incarnation > lastErasure(place.incarnation) && !reader.isRenamed(before);
     for (const one of [...reader.lineageOf(place).from, ...(isCarried ? [before] : [])]) visited.set(idOf(one), one);
   }
@@ -115,7 +115,7 @@ function move(planning: Planning, version: HeldVersion, carrier: number, isRemov
   else if (lacking.length === 0 && !found.some((target) => leadsBack(planning, carrier, target))) {
     for (const old of [about, state]) {
       if (old === undefined || !isAlive(old.incarnation) || found.length === 0) continue;
-      const incarnation = old.incarnation + 1;
+      const incarnation = deletionOf(old.incarnation);
       if (old.incarnation <= carrier % ERASURE_STEP)
         plan.writes.push({ name: old.name, incarnation, fence: [movedMark(incarnation)] });
     }

@@ -11,7 +11,7 @@
  * 5. The source's end counts as having seen only what was copied. Another site's document of the same name can arrive
  *    between the commits. It does not follow the rename, so it must be kept.
  */
-import { YarrowError, isAlive } from "@yarrow/protocol";
+import { deletionOf, isAlive, lastAlive, writtenIncarnation, YarrowError } from "@yarrow/protocol";
 import { originMark, originsOf } from "@yarrow/replica";
 import type { Actor, Store } from "@yarrow/replica";
 import type { CopyResult } from "../../api/copy.ts";
@@ -64,13 +64,13 @@ export async function rename(
     await parts.committed();
     assertOpen();
     const [here, there] = [incarnationOf(store, from), incarnationOf(store, to)];
-    const source = { name: from, incarnation: isAlive(here) ? here : here - 1 };
-    const target = { name: to, incarnation: isAlive(there) ? there : there + 1 };
+    const source = { name: from, incarnation: lastAlive(here) };
+    const target = { name: to, incarnation: writtenIncarnation(there) };
     const isRetry = isAlive(there) && incarnationOf(store, begunRecord(source, target)) > 0;
     const seen = isAlive(here) || !isRetry ? await createTarget(parts, source, target, isRetry, options) : undefined;
     assertOpen();
     options.signal?.throwIfAborted();
-    const { marks, records: aboutRow } = evidence(source.incarnation + 1);
+    const { marks, records: aboutRow } = evidence(deletionOf(source.incarnation));
     const records = [...renamedRecords(source, target), ...aboutRow];
     await writer.delete({ ...source, by: "peer", ending: "renamed", seen, marks, records });
     await parts.recorder.flush();

@@ -11,7 +11,7 @@
  *    for it since the deletion. Its row has then returned, and an empty document would overwrite it.
  * 5. A peer in its initial sync does not load, because the cluster may have the document or its deletion.
  */
-import { isAlive } from "@yarrow/protocol";
+import { deletionOf, isAlive, writtenIncarnation } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { checkName, endingMarks, isReservedName } from "@yarrow/replica";
 import type { ArrivalSequence } from "@yarrow/replica";
@@ -151,10 +151,11 @@ export class Loader {
     if (this.#closed !== undefined) throw this.#closed;
     if (!isUnloaded()) return false;
     const before = this.#incarnationOf(name);
-    const incarnation = before + 2;
+    const unloaded = writtenIncarnation(before);
+    const incarnation = deletionOf(unloaded);
     const { marks, records } = evidence(incarnation);
     // The marks say that this peer has seen nothing, so the edits of a site that has loaded the document are kept.
-    const fence = [...endingMarks(before + 1, "deleted", new Map()), ...marks];
+    const fence = [...endingMarks(unloaded, "deleted", new Map()), ...marks];
     const isRecorded = await this.states.import({ name, incarnation, fence, records, update: new Uint8Array() });
     return isRecorded && before === 0;
   };
@@ -204,14 +205,18 @@ export class Loader {
     };
     const create = async (row: Row): Promise<boolean> => {
       const state = stateOf(row);
-      return state !== undefined && isUnchanged() && this.states.import({ name, incarnation: before + 1, ...state });
+      return (
+        state !== undefined &&
+        isUnchanged() &&
+        this.states.import({ name, incarnation: writtenIncarnation(before), ...state })
+      );
     };
     let tries = 0;
     let hasRowChanged = false;
     const use = async (row: Row): Promise<void> => {
       const storing = this.#parts.storing();
       if (storing === undefined || row.kind === "empty" || stateOf(row) === undefined) return void (await create(row));
-      const first = { name, incarnation: before + 1, row, isLastTry: tries === STORE_TRIES_MAX };
+      const first = { name, incarnation: writtenIncarnation(before), row, isLastTry: tries === STORE_TRIES_MAX };
       hasRowChanged = isUnchanged() && !(await storing.claim(first, () => create(row)));
     };
     try {

@@ -1,5 +1,5 @@
 /** Deletes the source of a move, with the marks by which every peer recognizes what the move has not taken along. */
-import { YarrowError } from "@yarrow/protocol";
+import { deletionOf, YarrowError } from "@yarrow/protocol";
 import { checkName, endingMarks, moveMarks } from "@yarrow/replica";
 import type { WriteOptions } from "../../api/documents.ts";
 import type { FileInfo } from "../../api/files.ts";
@@ -31,13 +31,13 @@ export async function endMove(
   const source = readAlive(store, name);
   if (source === undefined) return writer.delete({ name, by, expects, ending: "deleted" });
   const { incarnation } = source.row;
-  const { marks, records } = evidence(incarnation + 1);
+  const { marks, records } = evidence(deletionOf(incarnation));
   const fence = [
     ...marks,
     ...endingMarks(incarnation, "deleted", source.clocks),
     ...moveMarks(incarnation, source.deletes, files.map(fileNumber)),
   ];
-  const deletion = { name, incarnation: incarnation + 1, fence, records, expects };
+  const deletion = { name, incarnation: deletionOf(incarnation), fence, records, expects };
   const { outcome } = await writer.merge(deletion, { by, copies: 0 });
   return outcome === "merged";
 }

@@ -6,7 +6,7 @@
  *    records have them, and two opposite moves would each delete the other's target.
  * 2. The caller deletes the source afterwards, so a state that does not reach a living target is an error.
  */
-import { ERASURE_STEP, YarrowError, isAlive, lastErasure } from "@yarrow/protocol";
+import { ERASURE_STEP, isAlive, lastErasure, writtenIncarnation, YarrowError } from "@yarrow/protocol";
 import { MERGED_LIMITS, loadDoc, originMark, originsOf, scanUpdate } from "@yarrow/replica";
 import type { Store } from "@yarrow/replica";
 import type * as Y from "yjs";
@@ -51,7 +51,7 @@ export async function importMove(
   await loader?.load(name, signal);
   await synced();
   const present = incarnationOf(store, name);
-  const target = { name, incarnation: isAlive(present) ? present : present + 1 };
+  const target = { name, incarnation: writtenIncarnation(present) };
   const record = movedRecord(target, state.move!);
   if (present > 0 && present === lastErasure(present)) throw erased(name);
   if (isAlive(present) && incarnationOf(store, record) === 0) throw taken(name);

@@ -19,7 +19,7 @@ import { Slots } from "../../base/concurrency/shared-slots.ts";
 import { withoutContext } from "../../base/time/background.ts";
 import { absentRecord, fenceOf, owedRecord } from "../../companions/records.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
-import { NO_EVIDENCE, lastDeletion, markOfFact } from "../../companions/row-marks.ts";
+import { NO_EVIDENCE, namedDeletion, markOfFact } from "../../companions/row-marks.ts";
 import type { DeletingCall, RowEvidence } from "../../companions/row-marks.ts";
 import { REMOVALS_RUNNING_MAX } from "../loading/load-limits.ts";
 import type { Row } from "../loading/row.ts";
@@ -135,7 +135,7 @@ export class DeletingCalls {
     const { store, writer } = this.#parts;
     await store.syncs.synced();
     const document = this.#current(name);
-    const deletion = lastDeletion(document);
+    const deletion = namedDeletion(document);
     if (deletion.incarnation === 0) return;
     if (row === undefined) return recordAbsence(this.#parts, document);
     if (!isAlive(document.incarnation) && owesDeletion(this.#parts, document)) await this.#addMarks(deletion, evidence);

@@ -11,11 +11,11 @@
  * 5. The exception to all of these is content that this process stored before it heard of the deletion.
  */
 import { createHash } from "node:crypto";
-import { lastErasure } from "@yarrow/protocol";
+import { deletionOf, lastErasure } from "@yarrow/protocol";
 import { MERGED_LIMITS, scanUpdate, withoutContainers } from "@yarrow/replica";
 import { fenceOf, owedRecord } from "../../companions/records.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
-import { hasFact, isAbsenceRecorded, isRowGone, lastDeletion } from "../../companions/row-marks.ts";
+import { hasFact, isAbsenceRecorded, isRowGone, namedDeletion } from "../../companions/row-marks.ts";
 import type { RowFact } from "../../companions/row-marks.ts";
 import type { FilledRow, Row } from "../loading/row.ts";
 import { hashRevision } from "./row-memory.ts";
@@ -79,7 +79,7 @@ export async function fateOf(clues: Clues): Promise<Fate> {
 /** Gathers what this peer knows about a row and the name's latest deletion. */
 export function cluesOf(parts: RowParts, document: NamedIncarnation, row: Row): Clues {
   const { store } = parts;
-  const deletion = lastDeletion(document);
+  const deletion = namedDeletion(document);
   const has = (fact: RowFact): boolean => hasFact(store, deletion, fact);
   const existing = row.kind === "empty" ? "blank" : "filled";
   const reading = has("read") ? "saw-row" : "did-not-read";
@@ -102,7 +102,7 @@ export function cluesOf(parts: RowParts, document: NamedIncarnation, row: Row): 
 
 /** Whether the application may still have the row from before the name's latest deletion. */
 export function owesDeletion({ store }: RowParts, document: NamedIncarnation): boolean {
-  const deletion = lastDeletion(document);
+  const deletion = namedDeletion(document);
   return deletion.incarnation > 0 && !store.syncs.peek(() => isRowGone(store, deletion));
 }
 
@@ -113,7 +113,7 @@ export function isLateStore(parts: RowParts, { name, incarnation }: NamedIncarna
   if (last === undefined || last.beganOn === "content" || last.incarnation >= incarnation) return false;
   if (hasFact(store, { name, incarnation: last.incarnation }, `store ${last.id}`)) return false;
   const isErased = last.incarnation < lastErasure(incarnation);
-  const deletion = { name, incarnation: isErased ? lastErasure(incarnation) : last.incarnation + 1 };
+  const deletion = { name, incarnation: isErased ? lastErasure(incarnation) : deletionOf(last.incarnation) };
   // A blank row is the application's own, so only erased content justifies its removal.
   const wasInsertedLate = last.beganOn === "nothing" && hasFact(store, deletion, "read");
   if (!isErased && !wasInsertedLate) return false;

@@ -9,12 +9,20 @@
  * 2. `ended-rows.ts` judges every row that is read, before `store` gets its revision.
  * 3. The row of a renamed document goes only after the new name is stored, with everything that the old row had.
  */
-import { COPIES_MAX, YarrowError, isAlive, lastErasure } from "@yarrow/protocol";
+import {
+  COPIES_MAX,
+  isAlive,
+  lastDeletion,
+  lastEnded,
+  lastErasure,
+  writtenIncarnation,
+  YarrowError,
+} from "@yarrow/protocol";
 import { endingOf } from "@yarrow/replica";
 import type { StoreDeletion } from "../../api/load.ts";
 import { absentRecord, fenceOf } from "../../companions/records.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
-import { isAbsenceRecorded, isRowGone, lastDeletion } from "../../companions/row-marks.ts";
+import { isAbsenceRecorded, isRowGone, namedDeletion } from "../../companions/row-marks.ts";
 import { LineageReader } from "../lineage/destinations.ts";
 import { isRefusal } from "../loading/hook-calls.ts";
 import { ABSENCE_ROUND_MS, STORE_TRIES_MAX } from "../loading/load-limits.ts";
@@ -44,7 +52,7 @@ const REMAINS = "its row remains after a deletion; remove the row, or call reset
 
 /** Records that the row from before the name's latest deletion is gone. */
 export async function recordAbsence(parts: RowParts, { name, incarnation }: NamedIncarnation): Promise<void> {
-  const endings = new Set([lastErasure(incarnation), lastDeletion({ name, incarnation }).incarnation]);
+  const endings = new Set([lastErasure(incarnation), lastDeletion(incarnation)]);
   const records = [...endings].flatMap((ended) => (ended > 0 ? absentRecord({ name, incarnation: ended }) : []));
   const missing = records.filter((record) => parts.incarnationOf(record) === 0);
   await Promise.all(
@@ -94,7 +102,7 @@ export async function settleDeletion(
       await deletion.storeRenamed(to, row.kind === "empty" ? undefined : row);
     const isLate = isLateStore(parts, document, row);
     // Another peer may have finished meanwhile, and the row may have returned since.
-    if (!isLate && isAbsenceRecorded(store, lastDeletion(document))) return "changed";
+    if (!isLate && isAbsenceRecorded(store, namedDeletion(document))) return "changed";
     if (hasIncarnationChanged(parts, document, deletion)) return "changed";
     const mayHaveMissedInsert = isLate && row.revision === undefined;
     const type = hasErasedContent(parts, document, isLate) ? "document.erase" : "document.delete";
@@ -162,14 +170,14 @@ function hasIncarnationChanged(
   { isInCall }: Occasion,
 ): boolean {
   const present = incarnationOf(document.name);
-  return isInCall?.() === true ? present > lastDeletion(document).incarnation + 1 : present !== document.incarnation;
+  return isInCall?.() === true ? present > writtenIncarnation(document.incarnation) : present !== document.incarnation;
 }
 
 /** The living names to which the row's documents have moved. Several may have ended since the row was last seen. */
 function newNamesToStoreFirst({ store }: RowParts, { name, incarnation }: NamedIncarnation, row: Row): string[] {
   // A mirror has a row although the rename saw none.
   const isSettled = row.revision === undefined ? isAbsenceRecorded : isRowGone;
-  const last = lastDeletion({ name, incarnation }).incarnation - 1;
+  const last = lastEnded(incarnation);
   const reader = new LineageReader(store);
   const renamed = new Set(reader.renamedIncarnations(name).filter((one) => one > lastErasure(incarnation)));
   if (endingOf(fenceOf(store.readDocument(name)), last) === "renamed") renamed.add(last);

@@ -6,13 +6,13 @@
  * 2. A row that is refused or cannot be read changes nothing.
  * 3. A state is stored only while its incarnation is the current one at this peer.
  */
-import { YarrowError, isAlive, lastErasure } from "@yarrow/protocol";
+import { isAlive, lastDeletion, lastEnded, lastErasure, YarrowError } from "@yarrow/protocol";
 import type { DocumentRow } from "@yarrow/replica";
 import type { ResetResult } from "../../api/load.ts";
 import { atMost } from "../../base/concurrency/at-most.ts";
 import { messageOf } from "../../base/errors/error-message.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
-import { isAbsenceRecorded, lastDeletion } from "../../companions/row-marks.ts";
+import { isAbsenceRecorded } from "../../companions/row-marks.ts";
 import { isRefusal } from "../loading/hook-calls.ts";
 import type { FirstLoad, Storing } from "../loading/hook-calls.ts";
 import { RELOAD_WAIT_MS, STORE_TRIES_MAX } from "../loading/load-limits.ts";
@@ -99,7 +99,7 @@ export class RowKeeper implements Storing {
     const occasion = { editors: [], loaded: true, signal: closing } as const;
     if (this.#hasErasedIds(name, row)) {
       // With its own ids, the row would admit tabs that still have the erased content.
-      const result = await applyRow(this.#parts, { name, incarnation: incarnation - 1 }, row, occasion);
+      const result = await applyRow(this.#parts, { name, incarnation: lastDeletion(incarnation) }, row, occasion);
       if (result === "changed" && isLastTry) throw keepsChanging(name);
       return result !== "changed";
     }
@@ -305,7 +305,7 @@ export class RowKeeper implements Storing {
     if (isCovered) return;
     const isSame =
       row.kind === "yjs" && !hasRivalItems && this.#parts.merger.compare(document, row.state).isSameDocument;
-    const owner = { name: from.name, incarnation: lastDeletion(from).incarnation - 1 };
+    const owner = { name: from.name, incarnation: lastEnded(from.incarnation) };
     if (isSame) await this.#merge(document, row, occasion, owner);
     else await keepRow(this.#parts, to, row, RENAMED_LABEL, occasion);
   }

@@ -6,7 +6,7 @@
  * 2. The edit is applied only after the application has stored its result over the revision that was read.
  * 3. Edits that arrive meanwhile are concurrent with it, so they are merged, or listed as conflicts.
  */
-import { DOCUMENT_BYTES_MAX, YarrowError, isAlive, toHex } from "@yarrow/protocol";
+import { DOCUMENT_BYTES_MAX, isAlive, toHex, writtenIncarnation, YarrowError } from "@yarrow/protocol";
 import type { ResetResult } from "../../api/load.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
 import { withWaiting } from "../loading/loaded-update.ts";
@@ -54,7 +54,7 @@ export async function applyRow(
   const revision = await rows?.write(name, row, prepared.result, { ...occasion, loaded });
   if (rows !== undefined && revision === undefined) return "changed";
   if (edit && (await writer.submit(name, edit, local)).state !== "saved") return "changed";
-  const living = { name, incarnation: isAlive(incarnation) ? incarnation : incarnation + 1 };
+  const living = { name, incarnation: writtenIncarnation(incarnation) };
   // Edits that an equal row has too are in no version yet, so they still count.
   const taken = isUnedited || version !== undefined ? prepared.result : undefined;
   if (revision !== undefined) await memory.replaced(living, row, revision, taken);

@@ -1,5 +1,5 @@
 /** The writes that remove a version. Their mark tells a removal from the deletion that follows a move to a new name. */
-import { isAlive } from "@yarrow/protocol";
+import { deletionOf, isAlive } from "@yarrow/protocol";
 import type { Store } from "@yarrow/replica";
 import { incarnationOf } from "../../documents/reader.ts";
 import { removedRecord } from "../../companions/records.ts";
@@ -14,7 +14,7 @@ export function removalOf(store: Pick<Store, "readDocument">, name: string, id: 
   if (!isAlive(incarnation)) return [];
   return [description, state].map((companion) => ({
     name: companion,
-    incarnation: incarnation + 1,
+    incarnation: deletionOf(incarnation),
     fence: [REMOVED_MARK],
     records: [removedRecord(name, id)],
   }));

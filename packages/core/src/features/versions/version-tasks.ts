@@ -1,7 +1,7 @@
 /** The work on versions and authors that runs in the worker thread. Each task reads one snapshot of the store. */
 import { parseBase } from "@yarrow/content";
 import type { Base } from "@yarrow/content";
-import { YarrowError, isAlive, toHex } from "@yarrow/protocol";
+import { toHex, writtenIncarnation, YarrowError } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { MERGED_LIMITS, contributionOf, encodeCopy, findState } from "@yarrow/replica";
 import { mergeUpdates, originsOf, revertEdit, scanUpdate } from "@yarrow/replica";
@@ -109,7 +109,7 @@ function prepareRestore(
   const update = content ?? version.update;
   const incarnation = incarnationOf(store, name);
   const present = readAlive(store, name);
-  if (version.incarnation > (isAlive(incarnation) ? incarnation : incarnation + 1)) {
+  if (version.incarnation > writtenIncarnation(incarnation)) {
     throw new YarrowError(
       "YARROW_VERSION_NOT_FOUND",
       `${name} was recreated elsewhere, and this peer has not caught up`,
