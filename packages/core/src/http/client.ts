@@ -108,11 +108,13 @@ export class HttpClient {
     return response.headers;
   }
 
-  /** Returns the response stream if the status is 2xx, and throws otherwise. */
+  /** Returns the response stream if it has the route's result, and throws otherwise. */
   async open(route: RouteName, asked: AnyAsk = {}): Promise<IncomingMessage> {
     const response = await this.#send(route, asked);
     const { statusCode = 0 } = response;
     if (statusCode >= 200 && statusCode < 300) return response;
+    // If a record has failed, the body still has the result of each.
+    if (statusCode === 422 && route === "POST /records") return response;
     if (statusCode < 400 && response.headers.location !== undefined) {
       response.resume();
       throw this.#parts.lost(new Error(`the server redirects to ${response.headers.location}`));
