@@ -26,6 +26,7 @@ import {
 import type { ErrorBody } from "./error-reply.ts";
 import { RequestAccess } from "./guard.ts";
 import type { Guard, HttpRequest } from "./guard.ts";
+import { API_MARK } from "./peer-release.ts";
 import { Reply } from "./reply.ts";
 import { includes } from "./rights.ts";
 import { actorOf } from "./route.ts";
@@ -118,7 +119,7 @@ async function dispatch(exchange: Exchange, path: string, space: string | undefi
     return new Reply(204, {});
   if (found === undefined) throw new HttpError(404, `not found: ${whole}; the available paths are ${PATHS}`);
   const { route, encodedName, allow } = found;
-  if (method === "OPTIONS") return new Reply(204, { allow });
+  if (method === "OPTIONS") return new Reply(204, { allow, [API_MARK.header]: API_MARK.value });
   if (route === undefined) throw new HttpError(405, `method not allowed; use one of ${allow}`, { allow });
   const name = encodedName === undefined ? undefined : decodeName(encodedName, search);
   const spaces = [...(space === undefined ? [] : [space]), ...search.getAll("space")];
