@@ -29,7 +29,7 @@ const TASKS: readonly Task[] = [
   { title: "Attach files", methods: "addFile files readFile removeFile" },
   { title: "React to changes", methods: "consume cursor changes on", pages: "consumers" },
   { title: "Keep your own database", methods: "flush reset" },
-  { title: "Resolve conflicts", methods: "conflicts restoreConflict dismissConflict dismissConflicts keptEdits" },
+  { title: "Resolve conflicts", methods: "conflicts restoreConflict dismissConflict dismissConflicts" },
   { title: "Use history, versions and authors", pages: "history" },
   { title: "Control access", methods: "recheck revoke", pages: "access" },
   { title: "Divide documents into spaces", methods: "space setSpaces", pages: "spaces" },

@@ -56,7 +56,8 @@ export async function keptTexts(peer: Peer): Promise<string[]> {
   const read = async ({ name, id }: { name: string; id: string }) => {
     return `${name}: ${textOf(await peer.openVersion(name, id)).toJSON()}`;
   };
-  return Promise.all((await peer.keptEdits()).map(read));
+  const kept = (await peer.conflicts()).filter(({ version }) => version !== undefined);
+  return Promise.all(kept.map(read));
 }
 
 export class Wire {

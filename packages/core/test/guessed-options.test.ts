@@ -11,7 +11,7 @@ const INVALID = { code: "YARROW_CONFIG_INVALID" };
 /** The methods that store nothing. Any other, also a new one, must be in `WRITES`. */
 const READS =
   `show read record renamedTo history versions openVersion files readFile authors waitFor documents changes search records
-  keptEdits conflicts verify waitUntilFresh quarantined query cursor at status ready counters metrics recheck space handleUpgrade handleRequest
+  conflicts verify waitUntilFresh quarantined query cursor at status ready counters metrics recheck space handleUpgrade handleRequest
   fetch on close`.split(/\s+/);
 
 /** The arguments before the options. */
@@ -116,7 +116,7 @@ describe.each([
 
   it("[OPT2] refuses a string in place of options that select documents", async () => {
     const { peer } = await start();
-    for (const method of ["records", "documents", "changes", "conflicts", "keptEdits", "dismissConflicts", "revoke"])
+    for (const method of ["records", "documents", "changes", "conflicts", "dismissConflicts", "revoke"])
       await expect(async () => peer[method]("one/")).rejects.toThrow(`peer.${method} takes no string`);
   });
 

@@ -118,13 +118,6 @@ export const PROBLEMS = {
     title: "Too many files are open",
     remedy: "Raise `ulimit -n` or `LimitNOFILE`.",
   },
-  /** Edits that a deletion had not seen were recently kept as a version. */
-  kept: {
-    message: "a deleted document had edits that the deletion had not seen; they were kept as a version",
-    isWarning: true,
-    title: "Edits to a deleted document were kept",
-    remedy: "Resolve them under Conflicts, or run `yarrow versions kept`, and restore or remove each version.",
-  },
   /** A document uses 80 % or more of a limit, such as that on its size or its versions. */
   limit: {
     message: "a document is close to a limit",
@@ -246,7 +239,7 @@ export const PROBLEMS = {
 
 export type ProblemPart = keyof typeof PROBLEMS;
 
-/** False for a name that another peer of a later release reports. */
+/** False for a name that only a peer of another release reports. */
 export function isProblemPart(part: string): part is ProblemPart {
   return Object.hasOwn(PROBLEMS, part);
 }

@@ -1,6 +1,5 @@
 /** `yarrow versions`: saves, lists, shows, compares, restores and removes named versions. */
 import { YarrowError } from "@yarrow/core/command";
-import type { ResultOf } from "@yarrow/core/command";
 import { Option } from "commander";
 import type { Command } from "commander";
 import { withPeer } from "../control.ts";
@@ -22,10 +21,6 @@ import type { Block } from "./help.ts";
 
 interface WriteOptions extends ControlOptions {
   readonly timeout: number;
-}
-
-interface KeptOptions extends ControlOptions {
-  readonly prefix?: string;
 }
 
 const COLUMNS: readonly Column[] = [
@@ -84,17 +79,12 @@ export function defineVersions(command: Command, end: (code: ExitCode) => void):
   part("remove", "Remove a version on all peers.")
     .argument("<id>", "version id")
     .action(async (name: string, id: string, options: ControlOptions) => end(await remove(name, id, options)));
-  command
-    .command("kept")
-    .description("List the versions that hold edits which a deletion had not seen.")
-    .option("--prefix <text>", "list only names that start with this prefix")
-    .action(async (options: KeptOptions) => end(await kept(options)));
   for (const each of command.commands) peerOptions(each);
   addHelp(command, ...helpText);
 }
 
 const helpText: readonly Block[] = [
-  "With --json: save prints {name, id, label, by, at, fingerprint, bytes, kept}; list {name, versions[]}; kept {versions[]}; restore {name, id, changed, recreated}; remove {name, id, removed}. show prints the same as `yarrow show`, and compare the same as `yarrow authors`. Exit code 1: there is no such document or version.",
+  "With --json: save prints {name, id, label, by, at, fingerprint, bytes, kept}; list {name, versions[]}; restore {name, id, changed, recreated}; remove {name, id, removed}. show prints the same as `yarrow show`, and compare the same as `yarrow authors`. Exit code 1: there is no such document or version.",
   examples(
     'yarrow versions save notes/today "sent to the editor" --data ./a',
     "yarrow versions list notes/today --data ./a",
@@ -121,23 +111,6 @@ async function list(name: string, options: ControlOptions): Promise<ExitCode> {
     );
     if (options.json) await printJson({ name, versions });
     else await printLine(rows.length === 0 ? `${printable(name)} has no versions` : formatTable(COLUMNS, rows));
-    return EXIT_CODES.good;
-  });
-}
-
-async function kept(options: KeptOptions): Promise<ExitCode> {
-  return withPeer(options, async (peer) => {
-    const versions = [];
-    for (let after: string | null = ""; after !== null;) {
-      const query = { prefix: options.prefix, after: after || undefined };
-      const page: ResultOf<"GET /versions"> = await peer.ask("GET /versions", { query });
-      versions.push(...page.versions);
-      after = page.next;
-    }
-    const columns: readonly Column[] = [{ title: "NAME" }, { title: "ID" }, { title: "KEPT" }, COLUMNS[3]!];
-    const rows = versions.map(({ name, id, at, bytes }) => [name, id, at, formatBytes(bytes)].map(printable));
-    if (options.json) await printJson({ versions });
-    else await printLine(rows.length === 0 ? "no edits were kept" : formatTable(columns, rows));
     return EXIT_CODES.good;
   });
 }

@@ -114,7 +114,7 @@ const WITHOUT_ROW = {
   "It runs until it is stopped.": "serve, demo",
   "It only shows something, and is no proof of a copy.":
     "status, top, console, documents, show, query, search, history, authors, key, token, auth show, files list, " +
-    "versions list, versions show, versions compare, versions kept, conflicts list, link list, quarantine list, " +
+    "versions list, versions show, versions compare, conflicts list, link list, quarantine list, " +
     "archive status",
   "It makes a change that the peer acknowledges, as in the row of `delete`.":
     "append, write, revert, versions save, versions restore, versions remove, conflicts restore, conflicts dismiss, " +

@@ -162,7 +162,7 @@ describe("reading", () => {
     await first.rename("pumps/1", "pumps/new");
     await second.pauseLinks(false);
     await expect.poll(() => stored(first, "pumps/new")).toEqual({ a: 1, b: 2 });
-    expect(await second.keptEdits()).toEqual([]);
+    expect(await second.conflicts()).toEqual([]);
   });
 
   it("[COL4] says that a peer of an earlier release does not serve collections, and uses a later one", async () => {
@@ -205,7 +205,7 @@ describe("writing", () => {
     await using created = await peer.open("pumps/3");
     expect(created.doc.getMap("data").get("parts").get(0)).toBeInstanceOf(Y.Map);
     for (const name of ["pumps/1", "pumps/3"]) expect(JSON.stringify(await peer.history(name))).toContain('"ann"');
-    expect([await peer.conflicts(), await peer.keptEdits()]).toEqual([[], []]);
+    expect(await peer.conflicts()).toEqual([]);
   });
 
   it("[COL5] keeps the empty key", async () => {

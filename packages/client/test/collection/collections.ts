@@ -83,7 +83,8 @@ export async function goOffline(peer: Peer, options: DeviceOptions = {}) {
 /** The root `data` of each version that holds edits which a deletion had not seen. */
 export async function keptValues(peer: Peer): Promise<unknown[]> {
   const read = async ({ name, id }) => (await peer.openVersion(name, id)).roots["data"]?.value;
-  return Promise.all((await peer.keptEdits()).map(read));
+  const kept = (await peer.conflicts()).filter(({ version }) => version !== undefined);
+  return Promise.all(kept.map(read));
 }
 
 export function stateOf(value: object): Uint8Array {

@@ -215,7 +215,7 @@ it("[WEB25] a new document from a template does not follow an earlier one from t
   textOf(note).insert(0, "secret ");
   const outcome = new Promise((resolve) => (note.on("deleted", resolve), note.on("renamed", resolve)));
   expect(await outcome).toMatchObject({ unsaved: true, kept: false });
-  expect([await storedText(peer, "public"), await peer.keptEdits()]).toEqual(["template", []]);
+  expect([await storedText(peer, "public"), await peer.conflicts()]).toEqual(["template", []]);
 });
 
 it("[HND90] edits of a synced document that has only a template follow its rename, and are not also kept", async () => {
@@ -231,7 +231,7 @@ it("[HND90] edits of a synced document that has only a template follow its renam
   textOf(note).insert(0, "my ");
   note.provider.connect();
   await expect.poll(() => storedText(peer, "new")).toBe("my template");
-  expect(await peer.keptEdits()).toEqual([]);
+  expect(await peer.conflicts()).toEqual([]);
 });
 
 it("[WEB25] a copy keeps its unsaved edits if no peer takes them, and frees its name", async () => {

@@ -165,7 +165,7 @@ describe("with an offline store", () => {
     const removed = copy.remove();
     await Promise.race([removed, until(() => take.mock.results.at(-1)?.value)]);
     await finish(removed);
-    expect(await peer.keptEdits()).toMatchObject([{ name: "note" }]);
+    expect(await peer.conflicts()).toMatchObject([{ name: "note" }]);
   });
 });
 

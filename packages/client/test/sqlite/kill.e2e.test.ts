@@ -49,7 +49,7 @@ async function expectEverythingOnce({ peer, wire, file, reports }) {
   expect([...new Set(marks)].join("")).toBe(text);
   for await (const { name, value } of peer.records({ prefix: "scans/" }))
     if (name !== "scans/all") expect(value).toEqual({ mark: name.slice("scans/".length) });
-  expect(await peer.keptEdits()).toEqual([]);
+  expect((await peer.conflicts()).filter(({ version }) => version !== undefined)).toEqual([]);
 }
 
 it.for(seeds(2))(

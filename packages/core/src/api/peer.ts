@@ -31,7 +31,7 @@ import type { SearchMethods } from "./search.ts";
 import type { AuthorMethods } from "./authors.ts";
 import type { Conflict, ConflictMethods } from "./conflicts.ts";
 import type { FileInfo, FileMethods } from "./files.ts";
-import type { KeptVersion, VersionMethods } from "./versions.ts";
+import type { VersionMethods } from "./versions.ts";
 import type { PastMethods } from "./history.ts";
 import type { BroadcastStatelessOptions, UpgradeOptions, SessionInfo, StatelessMessage } from "./sessions.ts";
 import type { PeerVerifyReport, SpaceList } from "./spaces.ts";
@@ -333,8 +333,6 @@ export interface PeerEvents {
   readonly "session-closed": SessionInfo;
   /** A client called `sendStateless` on its Hocuspocus provider. Read-only clients can do this too. */
   readonly stateless: StatelessMessage;
-  /** Edits that a deletion had not seen were kept as a version. Every peer reports it when the version arrives. */
-  readonly kept: KeptVersion;
   /** A conflict has been opened. Every peer reports it when it finds or receives it. */
   readonly conflict: Conflict;
   /** A space has started, so `peer.space(name)` returns a new peer, or it has stopped. */

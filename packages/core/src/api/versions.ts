@@ -1,6 +1,6 @@
 /** Public types: named versions. */
 import type * as Y from "yjs";
-import type { ListOptions, WriteOptions } from "./documents.ts";
+import type { WriteOptions } from "./documents.ts";
 import type { PastDocument, PastOptions, RevertOptions, RevertResult } from "./history.ts";
 
 /** The version methods of a peer. Versions replicate, and are kept until they are removed or their document is erased. */
@@ -25,18 +25,6 @@ export interface VersionMethods<Doc = Y.Doc> {
   restoreVersion(name: string, id: string, options?: RevertOptions): Promise<RevertResult>;
   /** Removes a version on all peers. Resolves to false if there was no such version. Errors: YARROW_FOLLOWER. */
   removeVersion(name: string, id: string): Promise<boolean>;
-  /**
-   * Lists the versions that hold edits which a deletion had not seen, by document name. `limit` counts documents. Read,
-   * restore or remove them like any other version.
-   */
-  keptEdits(options?: KeptOptions): Promise<KeptVersion[]>;
-}
-
-export type KeptOptions = Pick<ListOptions, "prefix" | "after" | "limit">;
-
-export interface KeptVersion extends Version {
-  /** The document's name. */
-  readonly name: string;
 }
 
 export interface SaveVersionOptions extends WriteOptions {
@@ -56,6 +44,6 @@ export interface Version {
   readonly fingerprint: string;
   /** The size of the content as a Yjs update. */
   readonly bytes: number;
-  /** True if a peer saved the version by itself, because it had edits that a deletion had not seen. */
+  /** True if a peer saved the version by itself, because it had edits that a deletion had not seen. See `conflicts`. */
   readonly kept: boolean;
 }

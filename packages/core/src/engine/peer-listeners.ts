@@ -19,7 +19,6 @@ export class PeerListeners {
     "session-opened": new Set(),
     "session-closed": new Set(),
     stateless: new Set(),
-    kept: new Set(),
     conflict: new Set(),
     space: new Set(),
   };

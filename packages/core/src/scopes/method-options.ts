@@ -67,7 +67,6 @@ const SIGNATURES: Readonly<Record<CheckedMethod, Signature>> = {
   search: reads(1, ...PAGE, ...WAIT, "offset", "typeahead", "loose"),
   records: reads(0, ...WAIT, "prefix", "where", "sort", "fold"),
   writeRecords: writes(1, ...SAVE),
-  keptEdits: reads(0, ...PAGE),
   conflicts: reads(0, ...PAGE, "name"),
   dismissConflicts: writes(0, "prefix", "field"),
   consume: writes(2, "prefix", "existing", "debounceMs", "maxWaitMs", "concurrency", "timeoutMs"),

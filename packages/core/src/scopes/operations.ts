@@ -94,7 +94,6 @@ export const OPERATIONS = {
   records: { scope: "prefix", optionsAt: 0, isSync: true, routes: ["GET /records", "POST /records/find"] },
   // The method has no prefix, so a host chooses by the names of the records.
   writeRecords: { scope: "prefix", writes: true, routes: ["POST /records"] },
-  keptEdits: { scope: "prefix", optionsAt: 0, routes: ["GET /versions"] },
   conflicts: { scope: "prefix", optionsAt: 0, takesName: true, routes: ["GET /conflicts"] },
   dismissConflicts: { scope: "prefix", optionsAt: 0, routes: ["DELETE /conflicts"] },
   consume: { scope: "prefix", optionsAt: 2 },

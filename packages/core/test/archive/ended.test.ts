@@ -75,7 +75,7 @@ it.each(["never", "before the edits", "after the edits"])(
       await textOf(peer, "renamed-new"),
       await textOf(peer, "shortened-new"),
       ...(await Promise.all(
-        (await peer.keptEdits()).map(async ({ name, id }) => (await peer.openVersion(name, id)).roots.body?.value),
+        (await peer.conflicts()).map(async ({ name, id }) => (await peer.openVersion(name, id)).roots.body?.value),
       )),
     ];
     await settle(peer);
@@ -105,7 +105,7 @@ it("[ARC15] [LIN4] a restore does not bring back edits to the former name of an 
   const peer = await startPeer({ data });
   await settle(peer);
   expect(filesWith(data, "TOPSECRET")).toEqual([]);
-  expect([peer.documents().map(({ name }) => name), await peer.keptEdits()]).toEqual([["witness"], []]);
+  expect([peer.documents().map(({ name }) => name), await peer.conflicts()]).toEqual([["witness"], []]);
 });
 
 it(

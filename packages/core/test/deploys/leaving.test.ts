@@ -72,7 +72,7 @@ it("[EPH4] edits follow a concurrent rename, and are kept after a concurrent del
   await closeDuringOutage(lasting, instance);
   await settle(lasting.peer);
   expect((await lasting.record("target")).value).toEqual({ a: 1, late: true });
-  expect(await lasting.keptEdits()).toMatchObject([{ name: "deleted" }]);
+  expect(await lasting.conflicts()).toMatchObject([{ name: "deleted" }]);
 });
 
 it("[EPH4] updates that wait for their dependencies are handed over too", async () => {

@@ -90,7 +90,7 @@ it("[MOV1] a repeated copy keeps later work on both sides, and reaches the targe
   ]);
   // The old cluster's deletions had not seen the edits made here.
   await expect
-    .poll(async () => (await fresh.keptEdits()).map(({ name }) => name))
+    .poll(async () => (await fresh.conflicts()).map(({ name }) => name))
     .toEqual(["deleted there", "recreated there"]);
   // Their marks follow in the background, and move the cursor too.
   await settle(fresh, follower);

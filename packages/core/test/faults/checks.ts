@@ -36,7 +36,7 @@ export async function check(sites, ledger, names) {
 /** Every document and every version. */
 async function readAll(peer, names, prefix) {
   const shown = [];
-  const listed = new Set((await peer.keptEdits({ prefix, limit: 1_000 })).map(({ name, id }) => name + id));
+  const listed = new Set((await peer.conflicts({ prefix })).map(({ name, version }) => name + version));
   const runsOf = async (name, version) => (await peer.authors(name, { root: "text", version })).runs;
   for (const name of names) {
     if ((await peer.show(name))?.state === "alive")

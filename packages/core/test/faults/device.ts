@@ -87,8 +87,8 @@ export class Device {
     });
     await sites.settle({ isFinal: true });
     const values = (await readAll()).map(({ value }) => value);
-    for (const { name, id } of await peer.keptEdits({ prefix, limit: 1_000 }))
-      values.push((await peer.openVersion(name, id)).roots.data?.value ?? {});
+    for (const { name, version } of await peer.conflicts({ prefix }))
+      if (version !== undefined) values.push((await peer.openVersion(name, version)).roots.data?.value ?? {});
     const lost = [...this.fields].filter((field) => !values.some((value) => field in value));
     return lost.map((field) => `lost: the field ${field} is in no record and in no kept version`);
   }

@@ -188,7 +188,9 @@ export async function deliverInOrders(scenes, seed) {
       await deliver([...Map.groupBy(sites.differences(), laneOf)].map(([lane, states]) => lane.random.pick(states)));
     await sites.heal();
     await Promise.all(lanes.map((lane) => lane.lookUp({ isFinal: true })));
-    const kept = (await here.peer.keptEdits({ limit: 1_000 })).map(({ name, label }) => `kept: ${label} in ${name}`);
+    const kept = (await here.peer.conflicts())
+      .filter(({ version }) => version !== undefined)
+      .map(({ name, text }) => `kept: ${text} in ${name}`);
     const names = lanes.flatMap((lane) => lane.names).filter((name) => here.states.has(name));
     const found = [
       ...lanes.flatMap(({ violations }) => violations.slice(0, 1)),

@@ -10,9 +10,7 @@ import { PATHS, preparePath, startShop } from "./paths.ts";
 const EXEMPT = {
   "change no document":
     `show read renamedTo history versions openVersion files readFile authors broadcastStateless waitFor
-    documents changes search record records keptEdits conflicts consume query cursor at openPast conflictsOfName`.split(
-      /\s+/,
-    ),
+    documents changes search record records conflicts consume query cursor at openPast conflictsOfName`.split(/\s+/),
   "read a collection": ["POST /changes"],
   "write only reserved names":
     `saveVersion removeVersion addFile removeFile resumeUpload dismissConflict dismissConflicts

@@ -149,7 +149,7 @@ describe("a stock provider", () => {
     await until(async () => (await keptTexts(peers[1])).length > 0);
     for (const peer of peers) expect(await visit(peer, "a", clone(copy))).toBe("4404 saved");
     expect([await keptTexts(peers[1]), (await peers[1].show("a")).state]).toEqual([["a: text offline"], "deleted"]);
-    const [{ id, by }] = await peers[0].keptEdits();
+    const [{ id, by }] = await peers[0].versions("a");
     expect(by).toBe("ann");
     expect(await peers[0].conflicts({ name: "a" })).toMatchObject([{ kind: "deleted", text: " offline", by: "ann" }]);
     expect(await annsText(peers[0], "a", id)).toBe(" offline");

@@ -25,7 +25,7 @@ async function startSites(seed) {
       metered: seed % 4 === 0,
     };
     const peer = await startPeer({ ...links, data, role, durability: "normal", authors: true, query: true });
-    for (const event of ["conflict", "kept"]) peer.on(event, ({ id }) => events.push(id));
+    peer.on("conflict", ({ id }) => events.push(id));
     await peer.consume("index", ({ id }) => events.push(id));
     sites.push({ peer, data, events });
   }

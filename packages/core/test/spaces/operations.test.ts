@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { LONG } from "@yarrow/testing/rounds";
 import { edited } from "@yarrow/content/test/conflicts/sites.ts";
-import { endingMarks } from "@yarrow/replica/src/document/fences/fence-marks.ts";
 import { ROUTES } from "../../src/http/route-list.ts";
 import { OPERATIONS, OTHER_OPERATIONS } from "../../src/scopes/operations.ts";
 import { contentOf, orphan } from "../features/conflicts/outage.ts";
@@ -136,15 +135,6 @@ const BY_PREFIX = {
   records: async (host, prefix) => Array.fromAsync(host.records({ prefix }), ({ name }) => name),
   search: async (host, prefix) =>
     (await host.search("old", { prefix, timeoutMs: 60_000 })).results.map(({ name }) => name),
-  keptEdits: async (host, prefix) => {
-    await host.keptEdits({ prefix });
-    // Another cluster deletes the document, having seen none of it.
-    const fence = endingMarks(1, "deleted", new Map());
-    await host.importState(`${prefix}a`, { incarnation: 2, fence, update: new Uint8Array() }, { force: true });
-    await until(async () => (await host.keptEdits({ prefix })).length > 0);
-    await put(host, `${prefix}a`, "old");
-    return (await host.keptEdits({ prefix })).map(({ name }) => name);
-  },
   conflicts: async (host, prefix) => {
     for (const { name, id } of await host.conflicts({ prefix })) await host.dismissConflict(name, id);
     const [name, before] = [`${prefix}a`, (await host.show(`${prefix}a`)).update];

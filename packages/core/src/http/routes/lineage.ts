@@ -1,11 +1,9 @@
-/** Routes that tell what became of a document: its new name, and the edits that were kept at its deletion. */
+/** The route that tells the new name of a renamed document. */
 import { z } from "zod";
-import { DOCUMENTS_PAGE, DOCUMENTS_PAGE_MAX } from "../../base/limits.ts";
 import { readAlive } from "../../documents/reader.ts";
 import { HttpError } from "../error-reply.ts";
-import { list, prefixScope, route, text, whole } from "../route.ts";
+import { route } from "../route.ts";
 import type { RouteContext } from "../route.ts";
-import { version, versionAsJson } from "./versions.ts";
 
 export const clientIds = z
   .string()
@@ -42,30 +40,6 @@ export const lineageRoutes = {
       const living = readable === null && replica.mayLag(clock()) ? readAlive(store, context.name) : undefined;
       const isOther = living !== undefined && !clients?.some((client) => living.clocks.has(client));
       return { to: readable, pending, ...(isOther && { incarnation: living.row.incarnation }) };
-    },
-  }),
-
-  "GET /versions": route({
-    summary: "List the versions that hold edits which a deletion had not seen, by document name",
-    right: "read",
-    history: () => true,
-    scope: prefixScope,
-    query: {
-      prefix: text().describe("List only names with this prefix.").optional(),
-      after: text().describe("The `next` of the previous page.").optional(),
-      limit: whole(1, DOCUMENTS_PAGE_MAX)
-        .describe(`The most documents on a page. Default ${DOCUMENTS_PAGE}.`)
-        .optional(),
-    },
-    result: z.object({
-      versions: list(version.extend({ name: z.string() })),
-      next: z.string().nullable().describe("Null on the last page."),
-    }),
-    handle: async ({ peer, query: { limit = DOCUMENTS_PAGE, prefix = "", after = "" } }) => {
-      const kept = await peer.keptEdits({ prefix, after, limit });
-      const isFull = new Set(kept.map(({ name }) => name)).size === limit;
-      const versions = kept.map((one) => ({ ...versionAsJson(one), name: one.name }));
-      return { versions, next: isFull ? kept.at(-1)!.name : null };
     },
   }),
 };

@@ -7,7 +7,7 @@ import { jsonBody, list, route, text, waiting, whole } from "../route.ts";
 /** Enough for the longest label with every character escaped. */
 const BODY_BYTES_MAX = 8_192;
 
-export const version = z.object({
+const version = z.object({
   id: z.string().describe("Valid on every peer."),
   label: z.string(),
   by: z.string().nullable().describe("The user who saved the version, if known."),
@@ -62,6 +62,6 @@ export const versionRoutes = {
   }),
 };
 
-export function versionAsJson(saved: Version): z.output<typeof version> {
+function versionAsJson(saved: Version): z.output<typeof version> {
   return { ...saved, by: saved.by ?? null, at: saved.at.toISOString() };
 }

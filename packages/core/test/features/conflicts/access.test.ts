@@ -79,7 +79,7 @@ it("[CNF5] the conflicts and kept edits of a deleted document do not follow a la
   await here.conflicts();
   await here.delete("a");
   await heal(peers);
-  expect(await here.keptEdits()).toHaveLength(1);
+  expect(await here.versions("a")).toMatchObject([{ kept: true }]);
   await here.write("a", "A party.", MARKDOWN);
   await here.rename("a", "public");
   await heal(peers);

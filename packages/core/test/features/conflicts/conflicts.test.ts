@@ -26,7 +26,7 @@ describe("after an outage", () => {
       { id, ...place, value: " It leaks.", text: " It leaks.", by: "bob", at: expect.any(Date) },
     ]);
     expect([await there.conflicts(), events, here.status().conflicts]).toEqual([conflicts, [[id], [id]], 1]);
-    expect(await here.keptEdits()).toEqual([]);
+    expect(await here.versions("a")).toEqual([]);
     await cut(peers);
     for (const peer of peers) await peer.restoreConflict("a", id);
     await heal(peers);
@@ -88,14 +88,16 @@ describe("after an outage", () => {
       for (const name of ["a", "b"]) await edit(there, typing(" It leaks."), { name });
       await heal(peers);
       expect(await here.conflicts()).toHaveLength(2);
-      const [conflicts, kept] = [await here.conflicts(), await here.keptEdits()];
+      const keptOf = async (name) => (await here.versions(name)).find(({ kept }) => kept)?.id;
+      const conflicts = await here.conflicts();
+      const kept = { a: await keptOf("a"), b: await keptOf("b") };
       expect(conflicts).toMatchObject(
-        kept.map(({ name, id }) => ({ name, kind: "deleted", text: " It leaks.", version: id })),
+        Object.entries(kept).map(([name, version]) => ({ name, kind: "deleted", text: " It leaks.", version })),
       );
       for (const { name, id } of conflicts) await here.restoreConflict(name, id);
       const whole = PLAN.replace("repair.", "repair. It leaks.");
       expect([await contentOf(here), await contentOf(here, "b")]).toEqual([`Ship. ${whole}`, whole]);
-      expect([await here.conflicts(), await here.keptEdits()]).toEqual([[], []]);
+      expect([await here.conflicts(), await keptOf("a"), await keptOf("b")]).toEqual([[], undefined, undefined]);
     },
   );
 });
@@ -131,8 +133,7 @@ it("[CNF8] restoring kept edits as a version adds them to the document that has 
   await here.write("a", `${PLAN}\n\nThe ship's week.`, MARKDOWN);
   await edit(there, typing(" It leaks."));
   await heal(peers);
-  expect(await here.keptEdits()).not.toEqual([]);
-  const [{ id }] = await here.keptEdits();
+  const [{ version: id }] = await here.conflicts();
   for (const changed of [true, false])
     expect(await here.restoreVersion("a", id)).toEqual({ changed, recreated: false });
   expect(await contentOf(here)).toBe(`${PLAN.replace("repair.", "repair. It leaks.")}\n\nThe ship's week.`);
@@ -299,8 +300,7 @@ it("[CNF8] restoring kept edits over HTTP also adds them to the document that ha
   await here.write("a", "The ship's week.", MARKDOWN);
   await edit(there, typing(" It leaks."));
   await heal([here, there]);
-  expect(await here.keptEdits()).not.toEqual([]);
-  const [{ id }] = await here.keptEdits();
+  const [{ version: id }] = await here.conflicts();
   expect((await askPeer(data, "POST", `/revert/a?version=${id}`)).status).toBe(200);
   expect(await contentOf(here)).toMatch(/^(?=.*ship's week)(?=.*It leaks)/s);
 });

@@ -73,7 +73,7 @@ describe("a rename", () => {
           [" late", "bob"],
         ]);
         expect(await Promise.all(["a", "b", "c"].map((name) => labelsOf(peer, name)))).toEqual([[], [], ["there"]]);
-        expect([await textOf(peer, "a"), await peer.keptEdits()]).toEqual(["another document", []]);
+        expect([await textOf(peer, "a"), await peer.conflicts()]).toEqual(["another document", []]);
       }
     },
   );
@@ -220,15 +220,17 @@ describe("a deletion", () => {
   it("[LIN3] keeps the edits that it had not seen, and every peer lists, reports and restores them", async () => {
     const { here, there, heal } = await startApart({ authorize: byName, insecureLinks: true });
     const events = [];
-    for (const peer of [here, there]) peer.on("kept", ({ name }) => events.push(name));
+    for (const peer of [here, there]) peer.on("conflict", ({ name }) => events.push(name));
     await append(there, "a", " late", "bob");
     await here.delete("a");
     await heal();
+    const [kept] = await here.versions("a");
+    const conflicts = [{ name: "a", kind: "deleted", text: " late", version: kept.id }];
+    expect([kept.kept, namesOf(here)]).toEqual([true, []]);
+    expect(await here.conflicts()).toMatchObject(conflicts);
+    expect((await call(there, "GET", "/conflicts")).json).toMatchObject({ conflicts, next: null });
     expect(events).toHaveLength(2);
-    const [kept] = await here.keptEdits();
-    expect([kept.name, kept.kept, namesOf(here), problemsOf(here).at(-1)]).toEqual(["a", true, [], "kept"]);
-    expect((await call(there, "GET", "/versions")).json).toMatchObject({ versions: [{ id: kept.id }], next: null });
-    expect([await here.keptEdits({ prefix: "b" }), await here.keptEdits({ after: "a" })]).toEqual([[], []]);
+    expect([await here.conflicts({ prefix: "b" }), await here.conflicts({ after: "a" })]).toEqual([[], []]);
     expect(await authorsOf(here, "a", { version: kept.id })).toEqual([
       ["base", "ann"],
       [" late", "bob"],
@@ -236,7 +238,7 @@ describe("a deletion", () => {
     await here.restoreVersion("a", kept.id);
     await here.removeVersion("a", kept.id);
     await synced(here, there);
-    expect([await textOf(there, "a"), await there.keptEdits(), events]).toEqual(["base late", [], ["a", "a"]]);
+    expect([await textOf(there, "a"), await there.conflicts(), events]).toEqual(["base late", [], ["a", "a"]]);
   });
 
   it("[LIN90] keeps only the edits that it had not seen if the fence has no room for its marks", LONG, async () => {
@@ -247,7 +249,7 @@ describe("a deletion", () => {
     await append(there, "full", " late");
     await here.delete("full");
     await heal();
-    expect(await here.keptEdits()).not.toEqual([]);
+    expect(await here.conflicts()).not.toEqual([]);
     const versions = await here.versions("full");
     const opened = await Promise.all(versions.map(({ id }) => here.openVersion("full", id)));
     expect(opened.map(({ roots }) => roots.body.value)).toEqual(["base late"]);
@@ -264,7 +266,7 @@ describe("a deletion", () => {
     await append(there, "witness", "y");
     await here.delete("witness");
     await heal();
-    expect((await here.keptEdits()).map(({ name }) => name)).toEqual(["witness"]);
+    expect((await here.conflicts()).map(({ name }) => name)).toEqual(["witness"]);
     expect(await there.versions("a")).toEqual([]);
   });
 
@@ -282,9 +284,9 @@ describe("a deletion", () => {
       await until(() => problemsOf(there).includes("unsaved"));
       await here.removeVersion("a", prepared[0].id);
       await settle(here, there);
-      expect(await here.keptEdits()).toHaveLength(1);
+      expect(await here.conflicts()).toHaveLength(1);
       expect(problemsOf(there)).not.toContain("unsaved");
-      expect((await here.openVersion("a", (await here.keptEdits())[0].id)).roots.body.value).toBe("base late");
+      expect((await here.openVersion("a", (await here.conflicts())[0].version)).roots.body.value).toBe("base late");
     },
   );
 
@@ -295,8 +297,8 @@ describe("a deletion", () => {
     // The step is so slow that everything in it is already past the window.
     vi.spyOn(ArrivalTimes.prototype, "olderThan").mockImplementation(() => Date.now() + 60_000);
     await heal();
-    expect(await here.keptEdits()).toHaveLength(1);
-    expect((await here.openVersion("a", (await here.keptEdits())[0].id)).roots.body.value).toBe("base late");
+    expect(await here.conflicts()).toHaveLength(1);
+    expect((await here.openVersion("a", (await here.conflicts())[0].version)).roots.body.value).toBe("base late");
   });
 
   it("[LIN3] is not undone by a stale tab's next keystroke or deletion", async () => {
@@ -327,7 +329,7 @@ describe("an update that waits for its base", () => {
   }
   const keptTexts = async (peer) =>
     Promise.all(
-      (await peer.keptEdits()).map(async ({ name, id }) => (await peer.openVersion(name, id)).roots.body?.value),
+      (await peer.conflicts()).map(async ({ name, id }) => (await peer.openVersion(name, id)).roots.body?.value),
     );
 
   it("[LIN8] follows renames, also back to a former name, and is applied when the base arrives", async () => {
@@ -363,9 +365,10 @@ describe("an update that waits for its base", () => {
     const [first, second] = await typeOffline(peer, "first", " TOPSECRET");
     await peer.importUpdate("a", second);
     await peer.rename("a", "b");
-    const reported = new Promise((resolve) => peer.on("kept", resolve));
+    const reported = new Promise((resolve) => peer.on("conflict", resolve));
     await peer.delete("b");
-    const { name, id, label } = await reported;
+    const { name, version: id } = await reported;
+    const [{ label }] = await peer.versions(name);
     expect([name, label]).toEqual(["b", expect.stringContaining("wait for missing updates")]);
     const { doc } = await peer.openVersion(name, id);
     Y.applyUpdate(doc, first);
@@ -402,7 +405,7 @@ describe("an erasure", () => {
     await here.erase("a");
     await heal();
     expect(folders.flatMap((folder) => filesWith(folder, "TOPSECRET"))).toEqual([]);
-    expect([namesOf(here), await here.versions("b"), await here.keptEdits()]).toEqual([[], [], []]);
+    expect([namesOf(here), await here.versions("b"), await here.conflicts()]).toEqual([[], [], []]);
   });
 
   it("[LIN91] of an old name leaves the renamed document whole, and reports it to users who may read it", async () => {
@@ -490,10 +493,12 @@ it("[LIN3] a full export carries kept edits, and leaves no rename pending", asyn
   await append(here, "old", "text");
   await here.rename("old", "new");
   await heal();
-  expect(await here.keptEdits()).toHaveLength(1);
+  expect(await here.conflicts()).toHaveLength(1);
   const other = await startPeer();
   for (const { name, state } of exportStates(folders[0])) await other.importState(name, state);
-  expect(await other.keptEdits()).toEqual(await here.keptEdits());
+  expect(await other.conflicts()).toEqual(await here.conflicts());
+  await other.restoreConflict("a", (await other.conflicts())[0].id);
+  expect(await textOf(other, "a")).toBe("base late");
   expect(await other.renamedTo("old")).toEqual({ to: undefined, pending: false });
 });
 

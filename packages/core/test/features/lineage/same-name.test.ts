@@ -46,7 +46,7 @@ const labelsOf = async (peer, name) => (await peer.versions(name)).map(({ label 
 const usersOf = async (peer, name) => (await peer.authors(name)).runs.flatMap(({ by }) => by ?? []);
 const keptOf = async (peer) =>
   Promise.all(
-    (await peer.keptEdits()).map(async ({ name, id }) => [name, (await peer.openVersion(name, id)).roots.body.value]),
+    (await peer.conflicts()).map(async ({ name, id }) => [name, (await peer.openVersion(name, id)).roots.body.value]),
   );
 
 describe("documents that only share a name", () => {
@@ -152,7 +152,7 @@ describe("documents that only share a name", () => {
     await append(first, "untitled", " board");
     await first.pauseLinks(false);
     await settle(first, second);
-    expect(await second.keptEdits()).toHaveLength(1);
+    expect(await second.conflicts()).toHaveLength(1);
     await heal();
     expect(await textOf(first, "party")).toBe("Title. late");
     expect(await keptOf(first)).toEqual([["untitled", "Title. board"]]);
@@ -332,7 +332,7 @@ it("[LIN10] late edits keep their authors if another document was renamed away f
   await synced(renaming, other);
   await heal();
   await settle(...sites);
-  const kept = await renaming.keptEdits();
+  const kept = await renaming.conflicts();
   const authors = await Promise.all(kept.map(({ name, id }) => renaming.authors(name, { root: "body", version: id })));
   const runs = authors.flatMap((found) => found.runs).filter(({ text }) => text.includes("Late"));
   expect(runs).toMatchObject([{ text: " Late.", by: "cyd" }]);

@@ -326,7 +326,7 @@ describe("[APP9] deleted documents and partitions", () => {
     await a.pauseLinks(false);
     await until(() => b.documents().length === 0);
     await c.pauseLinks(false);
-    const kept = async () => [...new Set((await a.keptEdits()).map(({ name }) => name))];
+    const kept = async () => [...new Set((await a.conflicts()).map(({ name }) => name))];
     await expect.poll(async () => (await kept()).sort()).toEqual(["edited", "read", "relayed"]);
     await until(() => rootsEqual(peers));
   });

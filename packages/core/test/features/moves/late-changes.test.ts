@@ -59,7 +59,7 @@ test("[MOV16] late removals and files are listed after a move, and not after a d
   await duringOutage(async () => {
     for (const { name, id } of conflicts) await hospital.dismissConflict(name, id);
   });
-  expect(await clinic.keptEdits({ prefix: "north/" })).toEqual([]);
+  expect(await clinic.conflicts({ prefix: "north/" })).toEqual([]);
 });
 
 test("[MOV16] so are those that a device, a tab or an upload brings", LONG, async () => {
@@ -131,7 +131,7 @@ test("[MOV16] only an unchanged source ends, and leaves no conflict however much
     await expect(peer.delete("note", { ...stale, ...wrong })).rejects.toMatchObject({ code: "YARROW_CONFIG_INVALID" });
   await endMove(peer, "note");
   await settle(peer);
-  expect(await peer.keptEdits()).toEqual([]);
+  expect(await peer.conflicts()).toEqual([]);
 });
 
 test("[MOV17] a state imported as a user is their edit, and reaches only its own living document", async () => {
