@@ -10,12 +10,12 @@ export type { RecordSort, RecordWhere } from "./wire/record-types.ts";
 
 /**
  * Follows the documents whose names start with `prefix`, or with `where` those that match. Each call needs its own
- * `close()`. It ignores a number as `options`, so it can be a callback of `map`. Errors: closed, config, invalid.
+ * `close()`. Errors: closed, config, invalid.
  */
 export function collection<Value = Record<string, unknown>>(
   client: Client,
   prefix: string,
-  options?: CollectionOptions | number,
+  options?: CollectionOptions,
 ): Collection<Value> {
   return openList(client as ClientInternals, queryOf(prefix, options)) as Collection<unknown> as Collection<Value>;
 }

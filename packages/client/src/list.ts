@@ -108,13 +108,8 @@ export class LiveList extends Store<ListState> implements DocumentList {
     let page: Page | undefined;
     do {
       const query = page ? { after: page.next, limit: LIST_PAGE_NAMES } : {};
-      // Another peer may lack changes from before the cursor. Peers up to release 0.10.0 refuse the parameter.
-      [page] = await this.#get<Page>("documents", { ...query, cursor: lines[0]!.cursor }).catch(
-        (error: RequestError) => {
-          if (error.status !== 400) throw error;
-          return this.#get<Page>("documents", query);
-        },
-      );
+      // Another peer may lack changes from before the cursor.
+      [page] = await this.#get<Page>("documents", { ...query, cursor: lines[0]!.cursor });
       for (const { name, changedAt } of page!.documents) documents.set(name, { name, changedAt });
     } while (page!.next);
     this.#documents = documents;
@@ -122,8 +117,7 @@ export class LiveList extends Store<ListState> implements DocumentList {
     for (let isFirst = true; !this.#abort.signal.aborted; isFirst = false) {
       for (const { kind, name, at } of lines) {
         if (kind === "delete") documents.delete(name);
-        // Peers of release 0.1.0 do not filter the feed.
-        else if (kind && name.startsWith(this.#prefix)) documents.set(name, { name, changedAt: at });
+        else if (kind) documents.set(name, { name, changedAt: at });
       }
 
       if (isFirst || lines.length > 1) this.#publish({ connection: "connected", error: undefined });

@@ -13,8 +13,6 @@ import { TokenTenure } from "./token-tenure.ts";
 export type { Setback } from "../net/lasting-requester.ts";
 export type { RequestError } from "../net/requester.ts";
 
-const UNSUPPORTED = "this peer does not serve collections, which need release 0.4.0 or later with the HTTP API";
-
 export class Requests extends LastingRequester {
   readonly token: Token;
   readonly tenure: TokenTenure;
@@ -23,8 +21,6 @@ export class Requests extends LastingRequester {
   readonly #forgotten: Forgotten;
   readonly #sleepers = new Set<() => void>();
   readonly #parts = new PartSender(this, (path, call) => super.send(path, call));
-  /** The index of a peer that runs 0.4.0. */
-  #oldPeer: number | undefined;
 
   constructor(client: ClientInternals, token: Token, prefix: string, closed = new AbortController()) {
     super(client.peers, token, SILENCE_MS, closed.signal, postOf({ prefix }, { wanted: [] }, 0));
@@ -42,17 +38,6 @@ export class Requests extends LastingRequester {
 
   override send(path: string, call: Call = {}): Promise<Answer> {
     return this.#parts.send(path, call);
-  }
-
-  /** Whether to use the protocol's extensions. A peer that names its cluster takes them. */
-  mayExtend({ cluster }: { readonly cluster: string | undefined }): boolean {
-    return !!cluster && this.#oldPeer !== this.peer;
-  }
-
-  /** Takes the error of a request with extensions. Returns whether to repeat it without them. */
-  fallsBack({ status }: RequestError): boolean {
-    if (status === 400) this.#oldPeer = this.peer;
-    return status === 400;
   }
 
   sleep(delayMs: number): Promise<void> {
@@ -82,7 +67,7 @@ export class Requests extends LastingRequester {
   }
 
   /** Yields the JSON lines of the response. The peer may take `waitMs` to begin. Errors: a {@link RequestError}. */
-  async *post<Line extends { readonly cluster?: string | undefined }>(
+  async *post<Line>(
     route: string,
     query: object,
     content: object,
@@ -102,13 +87,10 @@ export class Requests extends LastingRequester {
       const lines = isPoll ? this.poll<Line>(route, call) : this.lines<Line>(route, call);
       for await (const line of lines) {
         if (isOutdated()) throw outdatedAnswer();
-        this.#oldPeer = line.cluster ? undefined : this.peer;
         yield line;
       }
     } catch (failure) {
       const error = failure as RequestError;
-      // The peer may come back with another release.
-      if (!error.reply) this.#oldPeer = undefined;
       if (error.status === 405) error.message = whyUnsupported(this.url, error);
       throw error;
     }
@@ -120,9 +102,10 @@ export function outdatedAnswer(): RequestError {
   return clientError("unavailable", "the peer's response is from before a prefix was forgotten");
 }
 
-/** A peer with a hint has the HTTP API turned off. Without one, it is too old to know the route. */
+/** A peer with a hint has the HTTP API turned off. Any other refusal is that of a proxy or an embedding server. */
 function whyUnsupported(url: string, { reply, message }: RequestError): string {
-  if (typeof reply?.hint !== "string") return `${UNSUPPORTED}: ${message}`;
+  if (typeof reply?.hint !== "string")
+    return `collections need POST /changes and POST /documents at ${url}: ${message}`;
   return `${reply.error}. Collections need that API at ${url}. ${reply.hint}`;
 }
 

@@ -8,7 +8,7 @@
  */
 import { abortWith, timeoutSignal } from "../base/signals.ts";
 import { corsHint } from "../base/store.ts";
-import { STATUS_MISDIRECTED, STATUS_REPEATABLE } from "../wire/codes.ts";
+import { STATUS_MISDIRECTED } from "../wire/codes.ts";
 import {
   CLOSE_MS,
   FALLBACK_MS,
@@ -47,8 +47,8 @@ export class HttpTransport implements Transport {
   #lastSend: Promise<unknown> | undefined;
   /** Withdraws the poll, until its response begins. */
   #held: AbortController | undefined;
-  /** Peers before 0.4.0 hold every poll, and close the connection if one is withdrawn. */
-  #isRepeatable = false;
+  /** The peer has answered the first poll, which opens the connection and so cannot be withdrawn. */
+  #isOpen = false;
   #pauseMs = 0;
   #endPause: (() => void) | undefined;
   #reason = "";
@@ -80,8 +80,7 @@ export class HttpTransport implements Transport {
     const startedAt = performance.now();
     for (let count = 0; ; count++) {
       const receive = async (mayHold: boolean): Promise<ArrayBuffer> => {
-        this.#pauseMs =
-          mayHold || !this.#isRepeatable ? 0 : Math.min(this.#pauseMs * 2 || SHORT_POLL_MS, SHORT_POLL_MS_MAX);
+        this.#pauseMs = mayHold || !this.#isOpen ? 0 : Math.min(this.#pauseMs * 2 || SHORT_POLL_MS, SHORT_POLL_MS_MAX);
         const answer = await this.#receive(count, mayHold);
         if (answer) return answer;
         // The peer closes a connection that stays without a poll, and a send can take long on a slow network.
@@ -102,12 +101,12 @@ export class HttpTransport implements Transport {
   /** Resolves to undefined if the poll is withdrawn. */
   async #receive(count: number, mayHold: boolean): Promise<ArrayBuffer | undefined> {
     const withdrawal = new AbortController();
-    if (mayHold && this.#isRepeatable) this.#held = withdrawal;
+    if (mayHold && this.#isOpen) this.#held = withdrawal;
     const release = abortWith(withdrawal, this.#abort.signal);
     try {
       const response = await this.#post(`hold=${+mayHold}&receive=${count}`, [], { signal: withdrawal.signal });
       this.#held = undefined;
-      this.#isRepeatable ||= response.status === STATUS_REPEATABLE;
+      this.#isOpen = true;
       return await response.arrayBuffer();
     } catch (error) {
       if (this.#abort.signal.aborted || !withdrawal.signal.aborted) throw error;
@@ -167,7 +166,7 @@ export class HttpTransport implements Transport {
       this.#failed(this.#reason || corsHint(this.#url, error));
     }
     // To the peer, the aborted poll looks like one that is withdrawn.
-    else if (this.#isRepeatable) this.#leave();
+    else if (this.#isOpen) this.#leave();
   };
 
   readonly #leave = (): void =>

@@ -165,14 +165,14 @@ describe("reading", () => {
     expect(await second.conflicts()).toEqual([]);
   });
 
-  it("[COL4] says that a peer of an earlier release does not serve collections, and uses a later one", async () => {
-    const old = createServer((_, response) => response.writeHead(405).end('{"error":"method not allowed"}'));
-    await once(old.listen(0, "127.0.0.1"), "listening");
-    onTestFinished(() => void old.close());
-    const url = `ws://127.0.0.1:${old.address().port}`;
+  it("[COL4] names the routes that a proxy does not forward, and uses the next peer", async () => {
+    const proxy = createServer((_, response) => response.writeHead(405).end('{"error":"method not allowed"}'));
+    await once(proxy.listen(0, "127.0.0.1"), "listening");
+    onTestFinished(() => void proxy.close());
+    const url = `ws://127.0.0.1:${proxy.address().port}`;
     const { pumps } = openPumps([{ url }]);
     await until(() => pumps.state.connection === "refused");
-    expect(pumps.state.error).toMatchObject({ code: "invalid", message: expect.stringContaining("release 0.4.0") });
+    expect(pumps.state.error).toMatchObject({ code: "invalid", message: expect.stringContaining("POST /changes") });
     await loadPumps([{ url }, await startPeer({ authorize })]);
   });
 
@@ -180,7 +180,6 @@ describe("reading", () => {
     const { pumps } = openPumps([await startPeer()]);
     await until(() => pumps.state.connection === "refused");
     expect(pumps.state.error.message).toMatch(/^[^.{]* the peer has no authentication\. .*--auth/);
-    expect(pumps.state.error.message).not.toContain("release");
   });
 });
 
@@ -395,7 +394,7 @@ describe("access", () => {
     for (let index = 0; index < 3; index++) await pumps.patch(`pumps/${index}`, { index });
     await pumps.saved();
     expect(scopes).toEqual([{ prefix: "pumps/" }]);
-    await until(async () => (await post(peer, "/changes?prefix=valves/", {})).status === 429);
+    await until(async () => (await post(peer, "/changes?prefix=valves/", { where: {} })).status === 429);
     pumps.close();
     const valves = collection(client, "valves/");
     await until(() => valves.state.loaded);
@@ -407,7 +406,7 @@ describe("access", () => {
       authorize: () => (isAllowed ? { user: "ann", access: "read", history: false } : undefined),
     });
     for (const note of ["top secret", "public"]) await put(peer, "pumps/1", { note });
-    const [line] = (await (await post(peer, "/changes?prefix=pumps/", {})).text()).split("\n");
+    const [line] = (await (await post(peer, "/changes?prefix=pumps/", { where: {} })).text()).split("\n");
     const state = Buffer.from(JSON.parse(line).records[0].state, "base64").toString();
     expect([state.includes("public"), state.includes("secret")]).toEqual([true, false]);
 
@@ -441,13 +440,13 @@ describe("access", () => {
     await expect.poll(() => keptValues(host.space("pumps"))).toEqual([{ a: 1, late: true }]);
 
     const read = async (body) => (await post(host, "/changes?prefix=pumps/a/", body, token)).text();
-    const compared = await read({});
+    const compared = await read({ where: {} });
     await put(host, "pumps/secret", { a: 2 });
     const followed = await read({ since: [JSON.parse(compared.trim().split("\n").at(-1)).cursor] });
     expect(followed).toContain('"cursor"');
     expect(compared + followed).not.toContain("secret");
     for (const prefix of ["", "pumps/", "pumps/a"]) {
-      expect((await post(host, `/changes?prefix=${prefix}`, {}, token)).status).toBe(403);
+      expect((await post(host, `/changes?prefix=${prefix}`, { where: {} }, token)).status).toBe(403);
       expect((await post(host, `/documents?prefix=${prefix}`, { writes: [] }, token)).status).toBe(403);
     }
 

@@ -212,7 +212,7 @@ it("[COL21] a record has the number of conflicts that its user may see, also off
   await until(() => pumps.state.loaded);
   expect(pumps.state.records.map(({ conflicts }) => conflicts)).toEqual([1, undefined, undefined]);
   ann.wire.mode = "up";
-  const last = JSON.parse((await (await post(peer, "/changes", {})).text()).trim().split("\n").at(-1));
+  const last = JSON.parse((await (await post(peer, "/changes", { where: {} })).text()).trim().split("\n").at(-1));
   const polled = post(peer, "/changes?waitMs=300000", { since: [last.cursor], conflicts: last.conflicts.tag });
   await peer.dismissConflict("pumps/1", (await peer.conflicts())[0].id);
   expect((await (await polled).json()).conflicts).toMatchObject({

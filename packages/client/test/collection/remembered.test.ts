@@ -89,20 +89,6 @@ describe("ends", () => {
     expect(sizeOf(true)).toBeLessThanOrEqual(sizeOf(undefined));
   });
 
-  it("[COL50] a selection stays one at a peer that cannot report ends", async () => {
-    const { peer, offline } = await startSite([1]);
-    const polls = [];
-    intercept(async (_url, body, send) => {
-      if (/"(ends|remembered)":/.test(body)) return Response.json({ error: "Unrecognized key" }, { status: 400 });
-      polls.push(JSON.parse(body).where);
-      return send();
-    });
-    const { pumps } = await openTill(peer, offline);
-    await put(peer, "pumps/2", OPEN);
-    await until(() => 2 in shown(pumps));
-    expect(polls).not.toContain(undefined);
-  });
-
   it("[COL50] a row that only a refused list has counts as remembered", LONG, async () => {
     const { peer, offline } = await startSite([1]);
     const { client } = await loadPumps([peer], { offline, where: OPEN, token: ({ prefix }) => prefix });

@@ -34,14 +34,8 @@ function recordResponses() {
 }
 
 describe("reading", () => {
-  it.each(["a current", "an earlier"])("[COL28] has and stores only the matching records at %s peer", async (age) => {
+  it("[COL28] has and stores only the matching records", async () => {
     const [peer, offline] = [await startSite(), crypto.randomUUID()];
-    if (age === "an earlier")
-      intercept((_url, body, send) =>
-        body.includes('"where":')
-          ? Promise.resolve(Response.json({ error: "Unrecognized key" }, { status: 400 }))
-          : send(),
-      );
     const { pumps, wire } = await goOffline(peer, { offline, where: OPEN });
     expect(shown(pumps)).toEqual({ 1: OPEN, 2: OPEN });
     expect(await storedNames(offline)).toEqual(["pumps/1", "pumps/2"]);
@@ -88,7 +82,6 @@ describe("reading", () => {
     expect(["pumps/3", "pumps/old"].filter((name) => texts.join().includes(name))).toEqual(["pumps/3"]);
     await loadPumps([peer]);
     expect(texts.join()).not.toContain("pumps/2");
-    expect(await (await post(peer, "/changes?prefix=pumps/", {})).text()).toContain("pumps/2");
   });
 
   it("[COL29] has the conflict counts of its own records, also of one that enters", LONG, async () => {
@@ -114,14 +107,33 @@ describe("reading", () => {
     expect([response.status, (await response.json()).error]).toEqual([400, expect.stringContaining("$like")]);
   });
 
-  it("[COL35] warns once of an unknown option, and ignores it and a number", async () => {
+  it("[COL35] warns once of an unknown option, and ignores it", async () => {
     const client = startClient({ peers: [(await startSite()).url], token: "ann" });
     const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
     onTestFinished(() => warn.mockRestore());
-    const lists = [OPEN, { ...OPEN, where: DONE }, 1].map((options) => collection(client, "pumps/", options));
+    const lists = [OPEN, { ...OPEN, where: DONE }].map((options) => collection(client, "pumps/", options));
     await until(() => lists.every(({ state }) => state.loaded));
-    expect(lists.map(({ state }) => state.records.length)).toEqual([3, 1, 3]);
+    expect(lists.map(({ state }) => state.records.length)).toEqual([3, 1]);
     expect(warn.mock.calls).toEqual([[expect.stringContaining('no option "status"')]]);
+  });
+
+  it.each([0, 1, "title"])("[COL35] refuses %j as its options", (options) => {
+    const client = startClient({ peers: ["ws://127.0.0.1:1"], token: "ann" });
+    const refusal = { code: "invalid", message: expect.stringContaining("(prefix) => collection(client, prefix)") };
+    expect(() => collection(client, "pumps/", options)).toThrow(expect.objectContaining(refusal));
+  });
+
+  it("[COL28] is refused with the reason of a status 400, and never asks for the whole prefix instead", async () => {
+    const peer = await startSite();
+    const conditions = new Set();
+    intercept(async (_url, body) => {
+      conditions.add(JSON.stringify(JSON.parse(body).where));
+      return Response.json({ error: "the condition is too long" }, { status: 400 });
+    });
+    const { pumps } = openPumps([peer], { where: OPEN });
+    await until(() => pumps.state.connection === "refused");
+    expect(pumps.state.error).toMatchObject({ code: "invalid", message: expect.stringContaining("too long") });
+    expect([...conditions]).toEqual([JSON.stringify(OPEN)]);
   });
 
   it("[COL30] gives a lagging peer the changes with which records have entered and left", async () => {

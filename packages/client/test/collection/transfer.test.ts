@@ -57,7 +57,7 @@ describe("values that were replaced on the device", () => {
     expect(JSON.stringify(await peer.history("pumps/1"))).toContain('"ann"');
   });
 
-  it("[COL17] reach no reader if a client of 0.4.0 sends them as separate writes", async () => {
+  it("[COL17] reach no reader if a client sends them as separate writes", async () => {
     const peer = await startPeer({ authorize });
     await put(peer, "pumps/1", { a: 1 });
     const received = await watch(peer);
@@ -134,21 +134,6 @@ describe("large records", () => {
     for (const name of ["pumps/lagging", "pumps/new", "pumps/plain"])
       expect((await stored(second, name)).checks).toEqual({ seal: "failed" });
     expect(await second.conflicts()).toMatchObject([{ name: "pumps/removed", path: ["checks", "seal"] }]);
-  });
-
-  it("[COL18] are read and written without the extensions if a peer refuses those", async () => {
-    const peer = await startPeer({ authorize });
-    await put(peer, "pumps/1", LARGE);
-    const { pumps, reconnect } = await goOffline(peer);
-    intercept(async (url, body, send) => {
-      if (url.includes("length=") || /"(cluster|known|clients|announce|wanted|conflicts)":/.test(body))
-        return Response.json({ error: "Unrecognized key" }, { status: 400 });
-      return new Response((await (await send()).text()).replaceAll(/,"cluster":"[^"]*"/g, ""));
-    });
-    await pumps.patch("pumps/1", { a: 1 });
-    await reconnect();
-    await put(peer, "pumps/1", { b: 2 });
-    await expect.poll(() => shown(pumps)).toEqual({ 1: { ...LARGE, a: 1, b: 2 } });
   });
 
   it("[COL7] [COL18] cannot be asked for outside the prefix, and their differences have no deleted content", async () => {

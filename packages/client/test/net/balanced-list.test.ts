@@ -79,10 +79,3 @@ it("[WEB190] it loads the names again, without an outage, when its peer has been
   expect(loads).toEqual([old, next]);
   expect([...connections]).toEqual(["connected"]);
 });
-
-it("[WEB190] it works with a peer that refuses a cursor for its pages", async () => {
-  const peer = await startPeer({ authorize });
-  await write(peer, "notes/a");
-  const { names } = await listBehind((path) => (path.includes("cursor=") ? 400 : peer));
-  expect(names()).toEqual(["notes/a"]);
-});

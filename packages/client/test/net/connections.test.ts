@@ -169,36 +169,30 @@ describe("sync over HTTP", () => {
   });
 
   it.each([
-    ["the next peer", 3, false, true],
-    ["the least busy peer", 2, true, true],
-    // Without that parameter, the client and the peer each see the other as one of release 0.3.0.
-    ["the next peer, with polls that cannot be repeated", 3, false, false],
-  ])(
-    "[WEB18] keeps one connection behind a load balancer that picks %s",
-    LONG,
-    async (_, count, isByLoad, passesHold) => {
-      const peers = await startLine(count);
-      const loads = peers.map(() => 0);
-      let [turn, opened] = [0, 0];
-      const url = await startHttpProxy((path, forward) => {
-        if (path.endsWith("receive=0")) opened++;
-        const candidates = [...peers.keys()].filter((index) => !isByLoad || loads[index] === Math.min(...loads));
-        const index = candidates.length === 1 ? candidates[0]! : candidates[turn++ % candidates.length]!;
-        loads[index]!++;
-        return forward(peers[index]!, passesHold ? path : path.replace(/&hold=./, "")).finally(() => loads[index]!--);
-      });
-      // Without its ticks, the client does not give up on a peer that a busy machine has slowed down.
-      vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
-      onTestFinished(() => void vi.useRealTimers());
-      const note = await openConnected({ peers: [url] });
-      for (const letter of "abcdefghij") {
-        textOf(note).insert(textOf(note).length, letter);
-        await note.saved();
-      }
-      await expect.poll(() => storedText(peers.at(-1)!)).toBe("abcdefghij");
-      expect(opened).toBe(1);
-    },
-  );
+    ["the next peer", 3, false],
+    ["the least busy peer", 2, true],
+  ])("[WEB18] keeps one connection behind a load balancer that picks %s", LONG, async (_, count, isByLoad) => {
+    const peers = await startLine(count);
+    const loads = peers.map(() => 0);
+    let [turn, opened] = [0, 0];
+    const url = await startHttpProxy((path, forward) => {
+      if (path.endsWith("receive=0")) opened++;
+      const candidates = [...peers.keys()].filter((index) => !isByLoad || loads[index] === Math.min(...loads));
+      const index = candidates.length === 1 ? candidates[0]! : candidates[turn++ % candidates.length]!;
+      loads[index]!++;
+      return forward(peers[index]!, path).finally(() => loads[index]!--);
+    });
+    // Without its ticks, the client does not give up on a peer that a busy machine has slowed down.
+    vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const note = await openConnected({ peers: [url] });
+    for (const letter of "abcdefghij") {
+      textOf(note).insert(textOf(note).length, letter);
+      await note.saved();
+    }
+    await expect.poll(() => storedText(peers.at(-1)!)).toBe("abcdefghij");
+    expect(opened).toBe(1);
+  });
 
   it(
     "[WEB19] loses no edit and reports none early when requests are lost, repeated or replayed late",

@@ -160,7 +160,7 @@ const REQUESTS = {
       await ask("GET", "/documents"),
       await ask("GET", "/records"),
       await ask("POST", "/records/find", {}),
-      await ask("POST", "/changes", {}),
+      await ask("POST", "/changes", { where: {} }),
       await ask("POST", "/documents", { writes: [] }),
       await ask("POST", "/query", { sql: "select 1", timeoutMs: 60_000 }),
     ];
@@ -184,7 +184,7 @@ const WITHIN_PREFIX = {
     ])
       statuses.add(await ask("GET", `${path}prefix=notes/`));
     statuses.add(await ask("DELETE", "/conflicts?prefix=notes/&field=none"));
-    statuses.add(await ask("POST", "/changes?prefix=notes/", {}));
+    statuses.add(await ask("POST", "/changes?prefix=notes/", { where: {} }));
     statuses.add(await ask("POST", "/documents?prefix=notes/", { writes: [] }));
     expect(statuses.size).toBe(1);
     return [...statuses][0];

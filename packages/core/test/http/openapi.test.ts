@@ -33,7 +33,7 @@ const BODIES: Readonly<Record<string, object | string>> = {
   "PATCH /uploads/{name}": "bytes",
   "POST /query": { sql: "SELECT name, length(name) AS long FROM documents", timeoutMs: 60_000 },
   "POST /backup": {},
-  "POST /changes": {},
+  "POST /changes": { where: {} },
   "POST /documents": { writes: [{ name: "record", incarnation: 0, base: "AAA=", update: "AAA=" }] },
   "POST /records": { records: [{ name: "bulk", value: { n: 1 } }] },
   "POST /records/find": { where: { n: { $gte: 1 } }, sort: "-n", timeoutMs: 60_000 },

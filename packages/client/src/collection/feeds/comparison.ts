@@ -17,12 +17,11 @@ export class Comparison {
   readonly #all: readonly Row[];
   readonly #compared: readonly Row[];
 
-  /** A peer that does not know `where` also sends the deleted names, unless it gets their digests. */
-  constructor(context: Context, scope: Scope, held: HeldNames, peerSelects: boolean) {
+  constructor(context: Context, scope: Scope, held: HeldNames) {
     this.#context = context;
     this.#scope = scope;
     this.#all = context.rows.under(scope.prefix);
-    this.#compared = this.#all.filter(({ name, state }) => (state ? held.has(name) : !peerSelects));
+    this.#compared = this.#all.filter(({ name, state }) => state && held.has(name));
     held.unchecked.clear();
     for (const name of context.queue.names(scope.prefix))
       if (held.has(name) && !context.rows.get(name)?.state) scope.asked.add(name);
@@ -50,11 +49,11 @@ export class Comparison {
       const { name, state, digest } = row;
       if (!state || !isUnchanged(row) || !isSameCluster(row, last)) continue;
       if (unmatched.has(row) && reader.sent.get(name) !== digest) reader.lacks(name);
-      // Digests depend on the cluster, so a match tells where a row that 0.4.0 has stored or sent is from.
-      else if (!row.cluster && last.cluster) rows.set({ ...row, cluster: last.cluster });
+      // Digests depend on the cluster, so a match tells where a row without `cluster` is from.
+      else if (!row.cluster) rows.set({ ...row, cluster: last.cluster });
       else rows.setAhead(name, false);
     }
-    if (last.cluster) this.#bringBack(last, reader);
+    this.#bringBack(last, reader);
     return reader.lacking.size > 0;
   }
 

@@ -25,9 +25,9 @@ interface ExaminedBase {
 const NONE = Uint8Array.of(0);
 
 /**
- * A client of 0.4.0 merges the states of different peers in a Y.Doc, which drops the hidden content and lists it as
- * deleted. A value that has lost can be recognized, because the next value of its key was not written on top of it.
- * Content in a removed container cannot be told from content that the user who removed it had seen.
+ * A base without `cluster` may be the states of different peers merged in a Y.Doc, which drops the hidden content and
+ * lists it as deleted. A value that has lost can be recognized, because the next value of its key was not written on
+ * top of it. Content in a removed container cannot be told from content that the user who removed it had seen.
  */
 function examineBase(store: Store, name: string, base: Uint8Array): ExaminedBase {
   const living = readAlive(store, name);

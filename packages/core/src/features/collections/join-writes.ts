@@ -1,6 +1,6 @@
 /**
  * Joins consecutive edits of a record into one write. Committed one by one, they would show readers a value that its
- * user has already replaced. Devices join their edits themselves, unless they use the protocol of 0.4.0.
+ * user has already replaced. A device joins most edits itself, but ends a write at its limits on edits and bytes.
  */
 import { RECORD_BATCH_BYTES } from "@yarrow/client/wire";
 import type { Write } from "@yarrow/client/wire";

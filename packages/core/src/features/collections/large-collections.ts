@@ -2,36 +2,14 @@
 import { hash } from "node:crypto";
 import { LARGE_COLLECTIONS_MAX, LARGE_COLLECTION_MS, RECORDS_MAX, RECORDS_WARNING } from "@yarrow/client/wire";
 import type { Condition } from "@yarrow/content/where";
-import { Cache } from "../../base/caches/cache.ts";
 import type { Problems } from "../../base/monitoring/problems.ts";
-
-/** The users to whom a refusal is owed, and for how long. It covers a client's longest backoff. */
-const OWED_REFUSALS_MAX = 10_000;
-const OWED_REFUSAL_MS = 120_000;
 
 export class LargeCollections {
   readonly #problems: Problems;
   readonly #large = new Map<string, { readonly detail: string; usedAt: number }>();
-  /** By prefix and user. */
-  readonly #owedRefusals = new Cache<string, number>({ sizeMax: OWED_REFUSALS_MAX, lifetimeMs: OWED_REFUSAL_MS });
 
   constructor(problems: Problems) {
     this.#problems = problems;
-  }
-
-  /** A client before 0.7.0 understands only the status 413, and its response had already begun. */
-  oweRefusal(prefix: string, user: string | undefined): void {
-    const key = JSON.stringify([prefix, user]);
-    this.#owedRefusals.set(key, (this.#owedRefusals.peek(key) ?? 0) + 1);
-  }
-
-  /** Whether such a client's next attempt is refused without a new count. */
-  takeRefusal(prefix: string, user: string | undefined): boolean {
-    const key = JSON.stringify([prefix, user]);
-    const owed = this.#owedRefusals.peek(key) ?? 0;
-    if (owed > 1) this.#owedRefusals.set(key, owed - 1);
-    else this.#owedRefusals.delete(key);
-    return owed > 0;
   }
 
   /** A device has read a collection. `records` is given if they were counted. */

@@ -14,10 +14,10 @@ import { startWithDevices, stopQueue } from "./devices.ts";
 afterEach(() => vi.restoreAllMocks());
 
 it.each([
-  [{}, { kind: "compare", digests: "", hasWhere: false, announces: false }],
+  [{ where: {} }, { kind: "compare", digests: "", announces: false }],
   [
     { ends: "only", where: {} },
-    { kind: "compare", hasWhere: true, announces: true },
+    { kind: "compare", announces: true },
   ],
   [
     { since: [], digests: "odd" },
@@ -144,7 +144,7 @@ it("[DEV5] a selection does not wait for the other selections of a user who has 
   expect(find).toHaveBeenCalledTimes(4);
 });
 
-it("[DEV5] [COL4] a prefix that is too large is refused after a heartbeat too, and for an old client at its next attempt", async () => {
+it("[DEV5] [COL4] a prefix that is too large is refused after a heartbeat too", async () => {
   const { peer, pull } = await startWithDevices();
   await peer.writeRecords(recordsOf({ "a/1": { n: 1 } }));
   const { next } = Listings.prototype;
@@ -153,14 +153,17 @@ it("[DEV5] [COL4] a prefix that is too large is refused after a heartbeat too, a
   });
   const error = 'a collection can have at most 50000 records, and "a/" has more';
   expect(await pull({ where: {} }).answer).toMatchObject({ status: 413, error });
-  const { open, stop } = stopQueue();
-  const devices = [pull({ where: {} }), pull({})];
-  await until(() => devices.every(({ lines }) => lines.length > 0));
+  const { open } = stopQueue();
+  const device = pull({ where: {} });
+  await until(() => device.lines.length > 0);
   open();
-  for (const { answer } of devices) expect((await answer).tooLarge).toContain(error);
-  stop();
-  expect(await pull({}).answer).toMatchObject({ status: 413, error });
-  open();
-  vi.restoreAllMocks();
-  expect((await pull({}).answer).names).toEqual(["a/1"]);
+  expect((await device.answer).tooLarge).toContain(error);
+});
+
+it("[DEV6] a comparison without where gets the status 426, and the step to take", async () => {
+  const { peer, pull } = await startWithDevices();
+  await peer.writeRecords(recordsOf({ "a/1": { n: 1 } }));
+  const error = expect.stringMatching(/upgrade @yarrow\/client.*"where"/);
+  expect(await pull({ digests: "" }).answer).toMatchObject({ status: 426, error, names: [] });
+  expect((await pull({ digests: "", where: {} }).answer).names).toEqual(["a/1"]);
 });

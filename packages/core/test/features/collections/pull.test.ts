@@ -34,7 +34,7 @@ it("sends no deleted or hidden value, even of a record that is one log row", asy
     fence: [],
     update: Y.mergeUpdates([written(1, "secret"), written(2, "shown")]),
   });
-  const { records } = await pull(data, {});
+  const { records } = await pull(data, { where: {} });
   expect(namesOf(records)).toEqual(["a/changed", "a/deleted", "a/hidden", "a/new"]);
   for (const { name, state } of records) {
     expect(atob(state), name).not.toContain("secret");
@@ -45,7 +45,7 @@ it("sends no deleted or hidden value, even of a record that is one log row", asy
 it("[COL29] reads a changed record once for all waiting selections, and answers each by its own conditions", async () => {
   const data = temporaryFolder();
   const peer = await startPeer({ data });
-  const since = [(await pull(data, {})).cursor];
+  const since = [(await pull(data, { where: {} })).cursor];
   const [polls, reads] = [vi.spyOn(SelectionSet.prototype, "add"), vi.spyOn(SqliteStore.prototype, "readLog")];
   onTestFinished(() => void vi.restoreAllMocks());
   const devices = Array.from({ length: 12 }, (_, n) => pull(data, { since, where: { n } }));
@@ -70,7 +70,7 @@ it("[COL29] reads a changed record once for all waiting selections, and answers 
 it("[COL29] does not call a record outside that has entered the selection while the peer was collecting", async () => {
   const data = temporaryFolder();
   const peer = await startPeer({ data });
-  const since = [(await pull(data, {})).cursor];
+  const since = [(await pull(data, { where: {} })).cursor];
   await peer.writeRecords(numbered("a/", 2));
   const { turn } = LongPoll.prototype;
   onTestFinished(() => void vi.restoreAllMocks());

@@ -150,7 +150,7 @@ const INPUTS = {
   "POST /query": { body: { sql: "select 1" } },
   "POST /wait": { query: "token=none" },
   "GET /changes": { query: "waitMs=0" },
-  "POST /changes": { body: {} },
+  "POST /changes": { body: { where: {} } },
   "POST /documents": { body: { writes: [] } },
   "POST /records/find": { body: {} },
   "POST /records": { body: { records: [] } },

@@ -95,6 +95,6 @@ async function* recordLines(context: PullContext, { announces }: Follow, names: 
 }
 
 function changedCounts({ collections, prefix, caller }: PullContext, { counted }: Follow): PullLine["conflicts"] {
-  // A client of 0.4.0 sends no tag, and would get all counts with every poll.
+  // A request without a tag would get all counts with every poll.
   return counted === undefined ? undefined : collections.counts.changesSince(counted, prefix, caller);
 }
