@@ -31,7 +31,7 @@ export class PartSender {
   readonly #send: Send;
   #partBytes = BODY_PART_BYTES;
   #interrupted: Transfer | undefined;
-  /** The URL of a peer that takes no parts, because of its release or a proxy. */
+  /** The URL of a peer that takes no parts, as behind some proxies. */
   #wholeOnly: string | undefined;
 
   /** `send` makes one request of `requester`. */
@@ -57,7 +57,7 @@ export class PartSender {
       return await this.#send(path, call);
     } catch (failure) {
       const { isTimeout, reply } = failure as RequestError;
-      // The line may have become slower, and the peer may come back with another release.
+      // The line may have become slower, and the peer or its proxy may come back with other settings.
       if (isTimeout) this.#partBytes = BODY_PART_BYTES_MIN;
       if (!reply || reply.expired) this.#wholeOnly = undefined;
       throw failure;

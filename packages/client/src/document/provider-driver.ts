@@ -253,7 +253,7 @@ export class ProviderDriver {
       const { code, cause, status, reply } = failure as RequestError;
       // A server that embeds a peer may not pass this route on, and then answers by itself.
       if (status === 404 || status === 405 || status === 426) return "rejected";
-      // An earlier release has no such route, and shares no connection. If CORS hides its response, a page gets the same
+      // A server that shares no connection may lack the route too. If CORS hides its response, a page gets the same
       // error as for a lost request.
       const mayBeHidden = !this.#channel!.connection && globalThis.location && cause instanceof TypeError;
       const mayPass = code === "token" || (code === "denied" && !reply) || (code === "unavailable" && !mayBeHidden);

@@ -137,7 +137,7 @@ export class Connection {
     if (this.#http) this.#dialLater();
     else this.#after(FALLBACK_MS, () => this.#fallBack());
     try {
-      // A peer of an earlier release selects the first subprotocol.
+      // A server that does not share connections selects the first subprotocol.
       const webSocket = (this.#webSocket = new WebSocket(this.#url, [SESSION_SUBPROTOCOL, CHANNELS_SUBPROTOCOL]));
       webSocket.binaryType = "arraybuffer";
       webSocket.onopen = () => webSocket.protocol === CHANNELS_SUBPROTOCOL || this.#end(CLOSE_REOPEN);

@@ -94,7 +94,7 @@ export class LastingRequester extends Requester {
     const { length } = this.#peers.urls;
     this.peer = (this.peer + 1) % length;
     this.#better = undefined;
-    // Another peer may host the space, or run a later release.
+    // Another peer may host the space, or serve the route.
     this.#rejections = error.code === "invalid" ? this.#rejections + 1 : 0;
     const isRefused = error.code === "denied" || error.code === "too-large" || this.#rejections >= length;
     if (error.isTimeout) this.timeouts++;

@@ -18,7 +18,7 @@ import type { UserStorage } from "./user-storage.ts";
 /** The time is in ms since 1970. */
 type Mark = readonly [prefix: string, time: number];
 
-/** The key of the marks in any object store. No earlier release reads it. */
+/** The key of the marks in any object store. No range of rows includes it. */
 const MARKS = 2;
 /** The marks for documents have a database of their own, because that of a copy is deleted. */
 const SCHEMA = { marks: {} };

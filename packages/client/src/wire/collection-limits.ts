@@ -16,7 +16,7 @@ export const SELECTION_USE_MS = 3_600_000;
 export const EXPIRY_INTERVAL_MS = 86_400_000;
 /** The selections of one prefix against which a write tests a row. With more, the row stays until the next such search. */
 export const WRITE_SELECTIONS_MAX = 32;
-/** The prefixes whose selected rows are each protected from a tab of 0.12.0 or earlier. All others share one guard. */
+/** The prefixes whose selected rows have a guard of their own; see `stored-selections.ts`. All others share one. */
 export const SELECTION_GUARDS_MAX = 16;
 /** Keys in one read of the search for the stored prefixes of a name. Higher: fewer reads, but larger ones. */
 export const PREFIX_PAGE_KEYS = 16;

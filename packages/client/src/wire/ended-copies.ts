@@ -1,6 +1,6 @@
 /**
  * How a device asks which of its stored copies have ended: `POST /changes?name=NAME` with the body `{ copies }`. The
- * request is admitted for that name, and every other name is checked by itself. Peers before 0.8.0 refuse it.
+ * request is admitted for that name, and every other name is checked by itself.
  *
  * A device first asks with names alone, which is cheap, and then about each copy under the names that were reported.
  */

@@ -13,7 +13,7 @@ export function encodeNameFilter(names: readonly string[]): string | undefined {
   return toBase64(bytes);
 }
 
-/** FNV-1a, mixed again for each bit. Devices and peers of all releases must agree on it. */
+/** FNV-1a, mixed again for each bit. It is part of the protocol, so it must never change. */
 export function probesOf(name: string): number[] {
   let hash = 0x811c9dc5;
   for (let at = 0; at < name.length; at++) hash = Math.imul(hash ^ name.charCodeAt(at), 0x01000193);

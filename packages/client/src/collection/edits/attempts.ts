@@ -6,7 +6,7 @@
  * 1. Before a tab sends an edit, it adds its id to the edit's `attempts`: in memory, in other tabs and in the store. An
  *    edit that is sent at once has that id from the start, so it waits for nothing.
  * 2. Only a peer's refusal removes the id. After any other end of the attempt, the edit has `UNANSWERED` permanently.
- * 3. So has an edit that a tab of an earlier release has taken.
+ * 3. So has an edit that another tab has taken without announcing an attempt.
  * 4. An edit that creates a record, or that an open document has taken, has `FIXED` permanently. That is no attempt. The
  *    document's own attempts are counted like those of a tab, but only once they have begun.
  */
@@ -15,7 +15,7 @@ import type { Context } from "./context.ts";
 import type { Message } from "./tabs.ts";
 
 const UNANSWERED = "?";
-/** Keeps an edit from being taken back, also by earlier releases, which take it for an open attempt. */
+/** Keeps an edit from being taken back. A tab that does not know this id takes it for an open attempt. */
 export const FIXED = "!";
 
 export class Attempts {
@@ -56,7 +56,7 @@ export class Attempts {
     const noted = this.#note(message);
     if (!noted.length) return;
     this.hasCompany = true;
-    // A tab of an earlier release does not store its attempts.
+    // A tab that announces no attempt does not store one either.
     if (!message.attempt) void this.#store(noted, message);
   }
 

@@ -11,8 +11,8 @@
  * Invariants
  *
  * 1. The new edit repeats only what the user wrote. The bases of the old ones may hold content that was erased since.
- * 2. Several tabs may do this at once, also those of earlier releases. The ids are a hash of the input, so equal ids
- *    mean equal content.
+ * 2. Several tabs may do this at once. The ids are a hash of the input, so equal ids mean equal content. Ids
+ *    without a variant are already stored, so an input that can give other content needs a variant.
  * 3. An early patch is applied once. The store may still have it after a peer has saved it, as when the page is killed,
  *    and it would then replace later values. So it leaves a receipt in the record: a key that is set and removed.
  */
@@ -59,7 +59,7 @@ export function remakeOnRecord(
   const texts = edits.map(({ earlyPatch }) => earlyPatch!);
   const patches = texts.map((text) => JSON.parse(text) as object);
   const receipts = areStored ? edits.map(receiptOf) : [];
-  // Invariant 2: earlier releases list unseen values in fewer cases.
+  // Invariant 2: without a variant, the ids stand for an edit that lists unseen values only in this case.
   const listedEarlier = origin === "peer" && !edits[0]!.isFromSelection;
   const variant = !listedEarlier && edits.some((one) => listsUnseenValues(one, origin)) ? ["listed"] : [];
   if (origin === "remembered") variant.unshift("true");
@@ -166,7 +166,7 @@ function remakeOnEmptyBase(edits: readonly Edit[], identity: Identity): Edit | u
   const empty = { ...identity, creator: undefined, state: undefined };
   const whole = state && valueOf(state);
   const own = patches.reduce<unknown>((value, patch) => patched(value, patch), {}) as object;
-  // Invariant 2: earlier releases always write the whole value.
+  // Invariant 2: without a variant, the ids stand for an edit that writes the whole value.
   if (whole && isSameJson(own, whole)) return applyPatches(edits, empty, [whole], "peer", []);
   return applyPatches(edits, empty, [own], "peer", [JSON.stringify(own)]);
 }

@@ -1,6 +1,6 @@
 /**
  * A row is a record as peers have sent it. States are merged only as bytes, which adds no deletions; see `updates.ts`.
- * Rows are stored and sent to other tabs as they are. Those of 0.4.0 lack the optional fields.
+ * Rows are stored and sent to other tabs as they are. A stored one may lack any optional field.
  */
 import * as Y from "yjs";
 import { deletionOf, writtenIncarnation } from "@yarrow/protocol/incarnation";
@@ -12,7 +12,7 @@ import { valueOf } from "../values.ts";
 /** Tells the documents that have had one name apart. */
 export interface Identity {
   readonly incarnation: number;
-  /** Undefined if any of the content has passed through a peer or a client of 0.4.0. */
+  /** Undefined if the origin of any content is unknown, or if a merge in a Y.Doc may have added deletions. */
   readonly cluster?: string | undefined;
 }
 
@@ -69,7 +69,7 @@ export function includes(row: Row, { digest, state }: Row): boolean {
   return (row.digest === digest && digest !== NO_DIGEST) || !state || (!!row.state && covers(row.state, state));
 }
 
-/** A tab of 0.4.0 keeps the cluster of a row when it merges it in a Y.Doc, although that may add deletions. */
+/** A row with neither a digest nor `parts` was merged in a Y.Doc, which may add deletions, so its cluster is void. */
 export function withTrustedCluster(row: Row): Row {
   return row.digest === NO_DIGEST && row.state && !row.parts ? { ...row, cluster: undefined } : row;
 }
@@ -98,7 +98,7 @@ export function mergeRows(known: Row, row: Row): Row {
 }
 
 /**
- * Merges the copies that tabs and earlier releases have stored, when no peer is there to decide. Returns one row for
+ * Merges the copies that tabs have stored, when no peer is there to decide. Returns one row for
  * each cluster, in the order of their first copies.
  */
 export function mergeCopies(copies: readonly (Row | undefined)[]): Row[] {

@@ -5,7 +5,7 @@ import type { Placement } from "../store/placement.ts";
 
 export interface KnownRow {
   readonly row: Row | undefined;
-  /** `outdated`: an earlier release has stored it in another form. */
+  /** `outdated`: it is stored in a form that the next write converts. */
   readonly placement: Placement | "outdated";
 }
 

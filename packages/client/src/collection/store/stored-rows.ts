@@ -1,17 +1,17 @@
 /**
  * The layout of the rows in the offline store, and reading them. All lists and tabs share one row for each name.
  *
- * A new object store would need an upgrade, which closes the tabs of earlier releases. The keys of `rows` are therefore:
+ * A new object store would need an upgrade, which closes the other open tabs. The keys of `rows` are therefore:
  *
- * - `name` or `[1, name]`: the row. Earlier releases take the rows under plain names for those of their whole
- *   collections, and may mark them as complete at any time. So a row that only selections need has the other key.
+ * - `name` or `[1, name]`: the row. The rows under plain names are those of whole collections, which another tab may
+ *   mark as complete at any time. So a row that only selections need has the other key.
  * - `[name]`: the rows that are set aside.
  * - `[3, prefix, id]`: a selection.
- * - `1`: the selections of releases up to 0.12.0, which each write converts; see `stored-selections.ts`.
+ * - `1`: a map of guards, and of selections that each write converts; see `stored-selections.ts`.
  * - `2`: the marks of `storage/forgotten.ts`.
  * - `4`: how far `expiry.ts` has come. `5`: the note for it that some rows may be surplus.
- * - `0`, `[0, id, name]` and `[0, id, [name]]`: the selections of 0.7.0 and their copies, which each write converts. A
- *   tab of that release writes all its rows again before it marks a selection that has been removed.
+ * - `0`, `[0, id, name]` and `[0, id, [name]]`: selections with their own copies of rows, which each write converts. A
+ *   tab that stores those writes all its rows again before it marks a selection that has been removed.
  */
 import type { Key, KeyRange } from "../../storage/backend.ts";
 import { STORE_PAGE_ROWS } from "../../wire/collection-limits.ts";
@@ -20,7 +20,7 @@ import type { RecordDatabase } from "./database.ts";
 import { checkRow, readSound } from "./readable.ts";
 import type { Reader } from "./readable.ts";
 
-/** What the store has of one name. It has several `rows` only after an earlier release has written. */
+/** What the store has of one name. It has several `rows` only while some are yet to be converted. */
 export interface Copies {
   readonly rows: Row[];
   readonly aside: Row[];

@@ -15,7 +15,7 @@ import type { Lineage, NamedIncarnation, RecordStore } from "../../companions/re
 import { overlap, sharesHistory } from "./identity.ts";
 import type { Identity } from "./identity.ts";
 
-/** The search for marks of renames ends after this many incarnations without any mark, as earlier releases left them. */
+/** The search for marks of renames ends after this many incarnations that have ended without any mark. */
 const UNMARKED_MAX = 100;
 
 export interface Destination extends NamedIncarnation {

@@ -55,7 +55,7 @@ export function seenClocks(fence: ReadonlySet<number>, incarnation: Incarnation)
 
 /**
  * `clocks` is the copy's state vector, if it is known. The result is `ambiguous` if the writers fit documents that ended
- * differently, as those of a template do, and `unknown` if the marks do not tell, as when an earlier release ended it.
+ * differently, as those of a template do, and `unknown` if the marks do not tell, as when the fence has none.
  * `wasSynced` says that the copy came from a peer, so that even a template's writers show where it belongs.
  */
 export function matchCopy(

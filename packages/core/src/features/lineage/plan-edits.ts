@@ -48,7 +48,7 @@ export function planEdits(planning: Planning, { doneThrough, isOverdue }: Progre
   }
 }
 
-/** False if an earlier release ended the incarnation, because that does not say what it had seen. */
+/** False if the incarnation has ended without a mark, so that the fence does not say what its end had seen. */
 function isMarked(fence: ReadonlySet<number>, incarnation: Incarnation): boolean {
   return endingOf(fence, incarnation) !== undefined || isFenceFull(fence);
 }

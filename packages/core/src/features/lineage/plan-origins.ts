@@ -29,7 +29,7 @@ export function joinCopies(reader: LineageReader, last: LastState): StateWrite[]
     const { current, fence } = reader.stateOf(target.name);
     const known = reader.originsOf(target);
     const missing = own.filter((origin) => !known.includes(origin));
-    // A rename by an earlier release has no origins, and needs none.
+    // A rename that has recorded no origins needs none.
     if (missing.length === 0 || known.length === 0 || isFenceFull(fence)) return [];
     const marks = missing.map((origin) => originMark(target.incarnation, origin));
     // The replica accepts origins only together with the records of a rename.

@@ -73,7 +73,7 @@ export function planStaleEdits(
   if (match.isErased) return "erased";
   const { found, isIncomplete, cycle } = match.destinations;
   if (isIncomplete || cycle !== undefined) return "later";
-  // A rename by an earlier release has no origins, and would take even a kept version along.
+  // A rename that has recorded no origins would take even a kept version along.
   if (match.isTemplateOnly && found.some((place) => idOf(place) !== idOf(match))) return "refused";
   // After a rename there and back, those writers belong to the same document.
   const state = found.some((place) => place.isAlive && place.name === name) ? whole : own;

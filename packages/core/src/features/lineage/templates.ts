@@ -3,7 +3,7 @@
  * the document, but merging an edited template would rewrite every document that was made from it.
  *
  * A state may be a template if it has nothing that was written to this document, and another document began from it too. The
- * evidence is in the documents, so it is the same at every peer, and also covers what earlier releases have loaded.
+ * evidence is in the documents, so it is the same at every peer, whenever they were loaded.
  */
 import { listVisible, loadedWritersTest, originsOf, showCommonHistory, withoutContainers } from "@yarrow/replica";
 import type { DocumentRow, Store } from "@yarrow/replica";
