@@ -177,7 +177,6 @@ const WITHIN_PREFIX = {
     for (const path of [
       "/documents?",
       "/records?",
-      "/versions?",
       "/conflicts?",
       "/changes?waitMs=0&",
       "/search?q=there&timeoutMs=60000&",
