@@ -234,7 +234,7 @@ export interface LinkStatus {
    * was, or if no link with it is expected. A peer is *away* if this is above 0 and `via` is undefined.
    */
   readonly lastSeenMs: number | undefined;
-  /** The other peer's last report, which stays while it is away. Older peers may send none. */
+  /** The other peer's last report, which stays while it is away. */
   readonly health: PeerHealth | undefined;
   /** Set if there is no direct link, but the peer with this id has links with both and passes changes on. */
   readonly via: PeerId | undefined;

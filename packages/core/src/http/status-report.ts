@@ -39,7 +39,7 @@ const health = z
     reportedMs: amount.describe("The time since the report arrived. A peer reports only changes."),
   })
   .nullable()
-  .describe("The other peer's last report. Older peers may send none.");
+  .describe("The other peer's last report.");
 
 export const linkReport: z.ZodType<LinkReport> = z.object({
   peerId: peerId.nullable(),
@@ -71,7 +71,7 @@ export const linkReport: z.ZodType<LinkReport> = z.object({
       "peers: end-to-end TLS with both peers' keys. server: TLS to the server at that address. Null without a link.",
     ),
   protocol: unknownAmount.describe("The newest peer protocol version that the other peer supports."),
-  version: z.string().nullable().describe("The other peer's Yarrow version. Null without a link, and for 0.1.0."),
+  version: z.string().nullable().describe("The other peer's Yarrow version. Null without a link."),
   unansweredMs: unknownAmount.describe("How long a ping has been waiting while nothing was received, or 0."),
   name: z.string().nullable().describe("The name that the other peer last told. Null if it has told none."),
   sentBytes: amount.describe("Bytes sent to the other peer since this one started, with TLS and handshakes."),

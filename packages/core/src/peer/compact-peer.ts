@@ -12,7 +12,7 @@ const OBSTACLES: Record<ShrinkObstacle | "no room", string> = {
   reader: "a backup or another program is reading it. Compact again when that has finished.",
   "full disk": "the disk is full. Free 1 MB and compact again.",
   "old format":
-    "an earlier release created it. Restart the peer to convert it, with free disk space for twice the data in use.",
+    "it was created without incremental vacuum. Restart the peer to convert it, with free disk space for twice the data in use.",
 };
 
 export async function compactPeer({ parts: { store }, services }: PeerContext): Promise<CompactReport> {

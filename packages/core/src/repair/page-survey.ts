@@ -127,7 +127,7 @@ export class PageSurvey {
     return roots;
   }
 
-  /** Returns whether all of them were readable. Files from before 0.4.0 may have none. */
+  /** Returns whether all of them were readable. A file without incremental vacuum has none. */
   #askPointerMaps(): boolean {
     const { pages, pageBytes } = this.#file;
     const bytes = this.#bytes;

@@ -418,7 +418,7 @@ function refuseLinkForNow(request: IncomingMessage, socket: Socket, error: strin
   });
 }
 
-/** The explanation is in the status line, because older releases print only that. */
+/** The explanation is in the status line, because many clients print only that. */
 function demandTls(request: IncomingMessage, socket: Socket): void {
   answerPlainly(request, socket, (_asked, response) => {
     response.statusMessage = "this peer requires peer TLS for links; upgrade the connecting peer";

@@ -64,7 +64,7 @@ type State = "starting" | "asked for news" | "checking" | "asked for everything"
 const SYNC_STEP_2 = 1;
 const SYNC_UPDATE = 2;
 const EMPTY_STATE = Uint8Array.of(0);
-/** A byte after the state vector tells Yarrow's client that this is not an ordinary sync. Earlier releases ignore it. */
+/** A byte after the state vector tells Yarrow's client that this is not an ordinary sync. Other clients ignore it. */
 const MARK = Uint8Array.of(1);
 const NO_MARK = new Uint8Array();
 

@@ -29,7 +29,7 @@ export interface Cursor {
 /** A pass over the documents in name order, for the changes between two sequences that are not read from the log. */
 export interface Scan {
   readonly since: ArrivalSequence;
-  /** Absent from the file before 0.12.0. Those releases take `read` for it, which only causes duplicates. */
+  /** A file may lack it. `read` then applies, which only causes duplicates. */
   readonly through: ArrivalSequence;
   readonly after: string;
 }
@@ -37,9 +37,9 @@ export interface Scan {
 export interface SavedCursor {
   readonly cursor: Cursor;
   readonly queued: readonly string[];
-  /** For each queued document, the sequence after which its edits are undelivered. Absent before 0.3.0. */
+  /** For each queued document, the sequence after which its edits are undelivered. A file may lack it. */
   readonly since?: readonly ArrivalSequence[] | undefined;
-  /** Absent before 0.4.0. */
+  /** A file may lack it. */
   readonly deliveries?: SavedDeliveries | undefined;
 }
 

@@ -22,7 +22,7 @@ import { shortHash } from "../consumers/event.ts";
 import { LOAD_TIMEOUT_MS, ROWS_REMEMBERED_MAX } from "../loading/load-limits.ts";
 import type { Row } from "../loading/row.ts";
 
-/** Entries of 0.11.0 have neither `id` nor `unedited`. */
+/** A stored entry may have neither `id` nor `unedited`. */
 export type Entry = (
   | { readonly kind: "stored"; readonly revision: string; readonly id?: number }
   | { readonly kind: "loaded"; readonly revision: string; readonly content: string }
