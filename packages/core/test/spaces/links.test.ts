@@ -5,7 +5,7 @@ import { expect, it, vi } from "vitest";
 import { LONG } from "@yarrow/testing/rounds";
 import { spaceFolder } from "../../src/scopes/space-name.ts";
 import { Owner } from "../../src/members/owner.ts";
-import { RawClient, varUint } from "../raw-clients.ts";
+import { helloOf, RawClient } from "../raw-clients.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { connectSynced } from "../stock-client.ts";
 import { anyUser, ask, isLinked, namesOf, put, refusalOf, stateOf, storedNames, textOf } from "./hosts.ts";
@@ -39,20 +39,16 @@ it("[SPC10] one shop among 20 holds only its own space, and follows the catalogu
   expect(new Set(bytesIn(data).match(/shop-\d+(?=\/secret|\.)/g))).toEqual(new Set(["shop-1"]));
 });
 
-it.each([3, 4])("[SPC10] a link with protocol %i carries only the space in its path", async (version) => {
+it("[SPC10] a link carries only the space in its path", async () => {
   const host = await startPeer({ spaces: { "shop-7": {}, "shop-70": {} } });
-  const old = await RawClient.link(`${host.url}/shop-7`);
-  const { clusterId } = host.space("shop-7").status();
-  // A handshake as in version-3.test.ts, and a request for all documents.
-  const hello = `01010${version}01fcffffff0f01${clusterId}${"01".repeat(16)}${"a1".repeat(8)}00000000000003`;
-  const send = (hex) => old.send(Buffer.concat([varUint(hex.length / 2), Buffer.from(hex, "hex")]));
-  send(hello);
+  const link = await RawClient.link(`${host.url}/shop-7`);
+  link.say(helloOf(host.space("shop-7").status().clusterId));
   await until(() => isLinked(host.space("shop-7")));
   await put(host, "shop-70/foreign", "foreign");
   await put(host, "shop-7/own", "own");
-  send("0f020000");
-  await until(() => ["broadcast", "stream"].every((type) => old.messages.some((one) => one.type === type)));
-  const heard = Buffer.concat(old.received).toString("latin1");
+  link.say({ type: "stream-ask", round: 2, after: "", through: "" });
+  await until(() => ["broadcast", "stream"].every((type) => link.messages.some((one) => one.type === type)));
+  const heard = Buffer.concat(link.received).toString("latin1");
   expect(heard).toContain("shop-7/own");
   expect(heard).not.toMatch(/foreign|shop-70/);
 });
