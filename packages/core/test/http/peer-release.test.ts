@@ -3,6 +3,9 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { expect, it, onTestFinished } from "vitest";
 import { connectUrl } from "../../src/http/control-client.ts";
+import { API_MARK } from "../../src/http/peer-release.ts";
+import { askPeer } from "../ask.ts";
+import { startPeer, temporaryFolder } from "../peers.ts";
 
 const DELETE = "DELETE /documents/a";
 
@@ -46,4 +49,13 @@ it.each([
   await client.delete("a");
   await client.delete("a");
   expect(requests).toEqual(["OPTIONS /alive", "GET /status", DELETE, DELETE]);
+});
+
+it("[API29] a current peer is not asked for its status, which a limited token may not read", async () => {
+  const data = temporaryFolder();
+  await startPeer({ data });
+  const answer = await askPeer(data, "OPTIONS", "/alive");
+  const { client, requests } = await imitate({ headers: { [API_MARK.header]: answer.headers[API_MARK.header] ?? "" } });
+  await client.delete("a");
+  expect(requests).toEqual(["OPTIONS /alive", DELETE]);
 });
