@@ -21,6 +21,7 @@ export async function restoreFromArchive(
     `${printable(data)} is the data folder of the new peer ${peerId}`,
     `with ${count(documents.alive, "document")}, and ${count(documents.deleted, "deletion")}`,
     ...(lastChange === null ? [] : [`its latest change is from ${lastChange.toISOString()}`]),
+    ...(at === null ? [] : ["it needs a new --archive URL, because this archive still holds the later changes"]),
     ...missing.map((detail) => ink(printable(detail), "yellow")),
     ...(sinceMs === undefined ? [ink(warning, "yellow")] : []),
   ];

@@ -36,7 +36,8 @@ interface ArchiveJobOptions extends BackupWatch, ArchiveChoice {
 /**
  * Restores an archive into the data folder of a new peer, at its latest state or at the time `at`. The folder appears
  * complete or not at all. Unless `cluster` is given, it is isolated (`apart`) until a peer is started on it with
- * `peers` or `cluster`. Errors: YARROW_RESTORE_REFUSED if the folder is not empty or there is no archive (then the
+ * `peers` or `cluster`. With `at`, the folder never writes into this archive, so its peer needs a new one.
+ * Errors: YARROW_RESTORE_REFUSED if the folder is not empty or there is no archive (then the
  * error's `name` is "NoArchiveError"), YARROW_HISTORY_GONE, YARROW_ARCHIVE_UNREACHABLE, YARROW_ARCHIVE_REFUSED,
  * YARROW_ARCHIVE_DAMAGED, YARROW_CONFIG_INVALID, and YARROW_DISK_SPACE_LOW.
  */

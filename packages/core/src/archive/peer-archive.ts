@@ -18,9 +18,15 @@ import type { Authorities } from "../base/network/trusted-authorities.ts";
 import type { Deadline, Scheduler } from "../base/time/scheduler.ts";
 import type { ArchiveOptions, ArchiveStatus } from "../api/archive.ts";
 import { reserveArchiveSyncs } from "../store/durability/sync-pool.ts";
-import type { ArchiveCommand, ArchiveReport, ArchiveSetup, ArchiveState, ProbeReport } from "./archive-messages.ts";
+import type {
+  ArchiveCommand,
+  ArchiveReport,
+  ArchiveSetup,
+  ArchiveState,
+  Probe,
+  ProbeReport,
+} from "./archive-messages.ts";
 import { isFolder } from "./object-store/pinned-store.ts";
-import type { ProbeArchive } from "./open-archive.ts";
 
 /**
  * How long unarchived rows are kept beyond the history window. After that they are pruned, leaving a gap in the
@@ -56,7 +62,7 @@ export interface PeerArchiveParts {
  */
 export function joinArchiveThread(
   { extra }: Authorities,
-  setup: ArchiveSetup | ProbeArchive,
+  setup: ArchiveSetup | Probe,
   onReport: ((report: ArchiveReport) => void) | ((report: ProbeReport) => void),
 ): Tenancy<ArchiveCommand> {
   const key = JSON.stringify(["archive", extra, process.env]);
