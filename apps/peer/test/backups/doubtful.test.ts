@@ -51,6 +51,23 @@ test("[BAK330] an empty, unsynced or damaged peer leaves the earlier file as it 
   expect(existsSync(`${file}.doubtful`)).toBe(true);
 });
 
+test("[BAK330] another peer's backup replaces a file only if it has as many documents", LONG, async () => {
+  const file = join(temporaryFolder(), "nightly.backup");
+  const first = await start(["a", "b", "c"], { cluster: "notes" });
+  expect((await first.backUp(file)).code).toBe(0);
+  const stranger = await start(["a"], { cluster: "shops" });
+  expect(await stranger.backUp(file)).toMatchObject({ code: 1, stderr: expect.stringContaining("another cluster") });
+  const second = await start(["a", "b"], { cluster: "notes" });
+  const { code, stderr } = await second.backUp(file);
+  expect([code, stderr]).toEqual([1, expect.stringMatching(/another peer.*\(2 instead of 3\)/)]);
+  expect(readSummary(file).peerId).toBe(first.peer.peerId);
+
+  const third = await start(["a", "b", "c"], { cluster: "notes" });
+  await third.peer.delete("c");
+  expect((await third.backUp(file)).code).toBe(0);
+  expect(readSummary(file).peerId).toBe(third.peer.peerId);
+});
+
 test("[BAK330] [ERA6] a doubtful backup takes a free name, and an erasure lists both files", async () => {
   const file = join(temporaryFolder(), "nightly.backup");
   const { peer, backUp } = await start(["a"], UNSYNCED);

@@ -9,19 +9,25 @@ import { descriptorOf } from "../store/startup/open-files.ts";
 import { readManifest } from "./manifest.ts";
 
 /** The part of a manifest that does not grow with the database. */
-export type BackupSummary = Pick<BackupManifest, "order" | "documents" | "rows" | "filling" | "unreadable">;
+export type BackupSummary = Pick<
+  BackupManifest,
+  "order" | "peerId" | "clusterId" | "documents" | "rows" | "filling" | "unreadable"
+>;
 
 /** Returns why a backup is doubtful, as a clause, or undefined if it is sound. */
 export function doubtAbout(backup: BackupSummary, earlier?: BackupSummary): string | undefined {
   if (backup.rows.damaged > 0) return `it has rows that are damaged in the data folder (${backup.rows.damaged})`;
   if (backup.filling) return "the peer has not finished its initial sync";
   if (earlier === undefined) return undefined;
-  if (isEmpty(backup) && !isEmpty(earlier)) return "it is empty, and the earlier backup is not";
+  if (countOf(backup) === 0 && countOf(earlier) > 0) return "it is empty, and the earlier backup is not";
   // A peer moves the damaged rows that it finds into quarantine, after which all its rows pass the check.
   const hasNewLoss = backup.unreadable?.some((name) => earlier.unreadable?.includes(name) !== true) === true;
   if (hasNewLoss || backup.documents.quarantined > earlier.documents.quarantined)
     return "documents have been quarantined since the earlier backup";
-  return undefined;
+  // A peer that has lost its folder begins again under a new id, and its users do not leave it empty for long.
+  const source = otherSource(backup, earlier);
+  if (source === undefined || countOf(backup) >= countOf(earlier)) return undefined;
+  return `it is from another ${source} than the earlier backup, and has fewer documents (${countOf(backup)} instead of ${countOf(earlier)})`;
 }
 
 /** The one name beside a file or folder under which a doubtful copy is kept. */
@@ -59,11 +65,17 @@ export function readSummary(file: string): BackupSummary | undefined {
   }
 }
 
-export function summaryOf({ order, documents, rows, filling, unreadable }: BackupManifest): BackupSummary {
-  return { order, documents, rows, filling, unreadable };
+export function summaryOf(manifest: BackupManifest): BackupSummary {
+  const { order, peerId, clusterId, documents, rows, filling, unreadable } = manifest;
+  return { order, peerId, clusterId, documents, rows, filling, unreadable };
 }
 
-/** A peer whose documents were all deleted still has their deletions. */
-function isEmpty({ documents }: BackupSummary): boolean {
-  return documents.alive + documents.deleted === 0;
+/** Deleted documents count, because a peer keeps their deletions. */
+function countOf({ documents }: BackupSummary): number {
+  return documents.alive + documents.deleted;
+}
+
+function otherSource(backup: BackupSummary, earlier: BackupSummary): "cluster" | "peer" | undefined {
+  if (backup.clusterId !== earlier.clusterId) return "cluster";
+  return backup.peerId === earlier.peerId ? undefined : "peer";
 }
