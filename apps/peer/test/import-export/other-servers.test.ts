@@ -6,6 +6,7 @@ import {
   mkdirSync,
   readFileSync,
   readdirSync,
+  renameSync,
   rmSync,
   statSync,
   watch,
@@ -212,6 +213,31 @@ test.each([
     missing: expect.arrayContaining([expect.stringMatching(message)]),
   });
 });
+
+function flipLastBit(file: string): void {
+  const bytes = readFileSync(file);
+  bytes[bytes.length - 1] ^= 1;
+  writeFileSync(file, bytes);
+}
+
+test.each([
+  ["damaged", flipLastBit, /\d+\.log is damaged, and LevelDB dropped \d+ bytes/],
+  ["outdated", (log: string) => renameSync(log, join(dirname(log), "000001.log")), /000001\.log is outdated/],
+])(
+  "[CLI335] a LevelDB whose log is %s is read as far as possible, and the import fails",
+  async (kind, harm, message) => {
+    const folder = place(`log-${kind}`);
+    cpSync(place("y-leveldb"), folder, { recursive: true });
+    const level = new ClassicLevel(folder);
+    await level.put("another key", "value");
+    await level.close();
+    const log = readdirSync(folder).find((file) => file.endsWith(".log"));
+    harm(join(folder, log));
+    const { code, stdout, stderr } = await say(["import", folder, "--dry-run", "--json"]);
+    expect([code, stderr]).toEqual([1, expect.stringMatching(message)]);
+    expect(JSON.parse(stdout)).toMatchObject({ documents: 4, missing: [expect.stringMatching(message)] });
+  },
+);
 
 test("[CLI62] two names that would collide stop an import before it begins, unless one is excluded", async () => {
   for (const name of ["Z\u00FCrich", "Zu\u0308rich", "Bern"]) {

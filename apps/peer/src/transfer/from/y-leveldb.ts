@@ -7,7 +7,7 @@
  * written, the log only grows, and the manifest records every change to the set of tables. A copy is therefore
  * consistent if the manifest did not change while it was made.
  */
-import { readdir, stat } from "node:fs/promises";
+import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { messageOf, YarrowError } from "@yarrow/core/command";
 import type { ClassicLevel } from "classic-level";
@@ -44,15 +44,19 @@ export const yLeveldb: StoreFormat = {
     try {
       say(`reading a copy of ${path} in ${scratch.folder}, because opening a LevelDB writes to it`);
       await copyWhole(path, scratch);
-      const missing = missingFiles(await readdir(scratch.folder));
+      const copied = await readdir(scratch.folder);
+      const missing = missingFiles(copied);
       const level: Level = new Level(scratch.folder, { keyEncoding: "buffer", valueEncoding: "buffer" });
-      await level.open({ createIfMissing: false }).catch(async (error: Error) => {
+      const failure = await level.open({ createIfMissing: false }).catch((error: Error) => error);
+      if (failure === undefined) {
+        missing.push(...lossesOfOpening(await readFile(join(scratch.folder, "LOG"), "utf8"), copied));
+      } else {
         // LevelDB checks the tables against the manifest, and its error names one that is missing.
-        missing.push(messageOf(error.cause ?? error).replaceAll(scratch.folder, path));
+        missing.push(messageOf(failure.cause ?? failure).replaceAll(scratch.folder, path));
         say("the database is damaged; repairing the copy, but documents may lack some content");
         await Level.repair(scratch.folder);
         await level.open({ createIfMissing: false });
-      });
+      }
       const documents = (await listNames(level)).map((storedName) => ({
         storedName,
         name: nameInAddress(storedName),
@@ -83,6 +87,27 @@ function missingFiles(files: readonly string[]): string[] {
     ...(files.some((file) => MANIFEST.test(file)) ? [] : ["MANIFEST-* is missing"]),
     ...(files.some((file) => LOG.test(file)) ? [] : ["the file *.log with the latest writes is missing"]),
   ];
+}
+
+/**
+ * LevelDB skips the damaged parts of a log, and ignores a log that is older than its manifest. It opens all the same, and
+ * only its diagnostic LOG shows what it has read.
+ */
+function lossesOfOpening(diagnostics: string, files: readonly string[]): string[] {
+  const droppedBytes = new Map<string, number>();
+  for (const [, file = "", bytes] of diagnostics.matchAll(/(\d+\.log): dropping (\d+) bytes/g)) {
+    droppedBytes.set(file, (droppedBytes.get(file) ?? 0) + Number(bytes));
+  }
+  const losses = [...droppedBytes].map(
+    ([file, bytes]) => `${file} is damaged, and LevelDB dropped ${bytes} bytes of it`,
+  );
+  for (const [, error] of diagnostics.matchAll(/Ignoring error (.*)/g))
+    losses.push(`LevelDB ignored an error: ${error}`);
+  const log = files.findLast((file) => LOG.test(file));
+  if (log !== undefined && !diagnostics.includes("Recovering log #")) {
+    losses.push(`${log} is outdated, and the file *.log with the latest writes is missing`);
+  }
+  return losses;
 }
 
 /** An optional dependency, because few users need it and it is native code. */
