@@ -106,6 +106,23 @@ describe("the Compose file", () => {
     for (const name of PEERS) expect(services[name].volumes.map(({ source }) => source)).toEqual([name, "peer-keys"]);
   });
 
+  test("passes the settings of an application's hooks from .env to every peer", async () => {
+    const settings = {
+      YARROW_AUTH: "",
+      YARROW_AUTHORIZE_URL: "https://app.example/authorize",
+      YARROW_BACKEND_TOKEN: "the-token-of-the-backend",
+      YARROW_LOAD_URL: "https://app.example/load",
+      YARROW_STORE_URL: "https://app.example/store",
+      YARROW_STORE_CONTENT: "default=markdown",
+      YARROW_WEBHOOK_SECRET: "the-secret-of-the-hooks",
+    };
+    const file = join(folder, "hooks.env");
+    const lines = Object.entries(settings).map(([name, value]) => `${name}=${value}\n`);
+    writeFileSync(file, lines.join(""));
+    const resolved = JSON.parse(await run([...COMPOSE, "--env-file", file, "config", "--format", "json"]));
+    for (const name of PEERS) expect(resolved.services[name].environment).toMatchObject(settings);
+  });
+
   test("gives three peers that encrypt their links, need a token, and survive the loss of a volume", async () => {
     const project = await createProject();
     const peers = await project.up();
