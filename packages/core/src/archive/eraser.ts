@@ -128,12 +128,14 @@ export function isSearched(searched: ReadonlySet<string>, erased: Erased): boole
   return rangesOf(erased).every((range) => searched.has(searchedKey(range)));
 }
 
-export function recordSearched(
+/** A search of a store that lists out of order does not count, so that it is repeated if the archive moves to another. */
+export async function recordSearched(
   storage: ObjectStore,
   ranges: readonly ErasedRange[],
   signal?: AbortSignal,
 ): Promise<void> {
-  return forEachConcurrently(ranges, (range) => storage.put(searchedKey(range), Buffer.from("\n"), signal));
+  if (storage.isUnordered?.() === true) return;
+  await forEachConcurrently(ranges, (range) => storage.put(searchedKey(range), Buffer.from("\n"), signal));
 }
 
 /** The guard leaves out what its notes cover. Resolves to the object's new size. */

@@ -26,6 +26,7 @@ import type {
   Probe,
   ProbeReport,
 } from "./archive-messages.ts";
+import { unconfirmedErasure, UNORDERED_STORE } from "./object-store/object-store.ts";
 import { isFolder } from "./object-store/pinned-store.ts";
 
 /**
@@ -128,8 +129,15 @@ export class PeerArchive {
   /**
    * Erases a document from the archive, and resolves to the number of objects that contained it. Resolves to undefined
    * if the object store is too slow or unreachable, or its folder may be unmounted; the erasure then completes in the background.
+   * Errors: YARROW_ARCHIVE_REFUSED if the store lists out of order.
    */
   async erase(name: string, signal: AbortSignal): Promise<number | undefined> {
+    const objects = await this.#erase(name, signal);
+    if (this.#state?.isUnordered === true) throw unconfirmedErasure(name);
+    return objects;
+  }
+
+  async #erase(name: string, signal: AbortSignal): Promise<number | undefined> {
     const deadline = new AbortController();
     const release = abortWith(deadline, signal, AbortSignal.timeout(ERASING_MS));
     let told: ((name: string, objects: number) => void) | undefined;
@@ -268,7 +276,9 @@ export class PeerArchive {
       `the archive holds documents that this peer lacks, such as ${JSON.stringify(name)}; restore the archive into an empty folder and link the two peers`;
     const { failure, isReplacement = false, overdueErasures = 0 } = this.#state ?? {};
     const replaced = isReplacement ? REPLACED : undefined;
-    const reason = this.#threadFailure ?? notRestored ?? failure ?? this.#delay ?? replaced ?? this.#maintenanceFailure;
+    const unordered = this.#state?.isUnordered === true ? UNORDERED_STORE : undefined;
+    const reason =
+      this.#threadFailure ?? notRestored ?? failure ?? this.#delay ?? unordered ?? replaced ?? this.#maintenanceFailure;
     if (overdueErasures === 0) return reason;
     const overdue = `erasures are overdue, so the archive may still hold erased content (documents: ${overdueErasures})`;
     return reason === undefined ? overdue : `${reason}; ${overdue}`;

@@ -3,17 +3,18 @@ import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { afterEach, expect, it, vi } from "vitest";
 import { LONG } from "@yarrow/testing/rounds";
+import { eraseArchived } from "../../src/archive/erase-archived.ts";
 import { restoreArchive, verifyArchive } from "../../src/archive/offline.ts";
 import { showArchived } from "../../src/archive/show-archived.ts";
 import { startPeer, temporaryFolder, until } from "../peers.ts";
 import { archived, write } from "./archived.ts";
-import { refuse, startS3Double } from "./object-store/s3-double.ts";
+import { backwards, refuse, startS3Double } from "./object-store/s3-double.ts";
 import { QUICK_ARCHIVE } from "../delays.ts";
 
 afterEach(() => void vi.unstubAllEnvs());
 
-async function startArchiving() {
-  const double = await startS3Double();
+async function startArchiving(order = "keys") {
+  const double = await startS3Double({ order });
   vi.stubEnv("AWS_ACCESS_KEY_ID", "key");
   vi.stubEnv("AWS_SECRET_ACCESS_KEY", "secret");
   vi.stubEnv("AWS_EC2_METADATA_DISABLED", "true");
@@ -50,6 +51,29 @@ it("[ARC5] a peer brings its changes to a bucket, however the store answers mean
   await archived(peer);
   expect((await showArchived(url, "a")).roots).toMatchObject({ body: { value: "text of a" } });
   expect((await restoreArchive(url, join(temporaryFolder(), "new"))).documents.alive).toBe(5);
+});
+
+it("[ARC374] a bucket that lists out of order is a problem, and still restores", LONG, async () => {
+  const { url, peer } = await startArchiving(backwards);
+  const problems = [{ part: "archive", detail: expect.stringContaining("out of order") }];
+  expect(peer.status()).toMatchObject({ state: "ready", problems });
+  await write(peer, "e", "text of e");
+  await peer.close();
+  const restored = await startPeer({ cluster: "test", archive: { url, restoreIfEmpty: true } });
+  expect(restored.documents()).toHaveLength(5);
+});
+
+it("[ARC374] an erasure in such a bucket removes what it finds, records no search, and fails", LONG, async () => {
+  const { double, url, peer } = await startArchiving(backwards);
+  const at = Date.now() + 1_000;
+  await until(() => Date.now() > at + 1_000);
+  const failure = { code: "YARROW_ARCHIVE_REFUSED", message: expect.stringContaining("may still hold a,") };
+  await expect(peer.erase("a")).rejects.toMatchObject(failure);
+  expect(peer.documents().map(({ name }) => name)).toEqual(["b", "c", "d"]);
+  await peer.close();
+  expect((await restoreArchive(url, join(temporaryFolder(), "then"), { at })).documents.alive).toBe(3);
+  await expect(eraseArchived(url, "a")).rejects.toMatchObject(failure);
+  expect([...double.objects.keys()].filter((key) => key.includes("searched/"))).toEqual([]);
 });
 
 it("[ARC95] a peer reports a silent store long before it gives a large upload up", LONG, async () => {

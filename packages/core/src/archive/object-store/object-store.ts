@@ -37,8 +37,21 @@ export interface ObjectStore {
   removeLeftovers?(signal?: AbortSignal): Promise<void>;
   /** Describes an outage that pending calls are still waiting out. Absent if every call fails promptly. */
   silence?(): string | undefined;
+  /** Whether the store has answered a listing out of order, so that any listing may have left objects out. */
+  isUnordered?(): boolean;
   /** The size that objects should have at most for now, because larger uploads have failed. */
   uploadBytesMax?(): number;
+}
+
+/** Why no erasure can be confirmed in a store that {@link ObjectStore.isUnordered}, and what to do. */
+export const UNORDERED_STORE =
+  "the archive's store lists objects out of order, which can hide them from erasures and restores; archive to another store, and then delete this archive";
+
+/** For an erasure that has removed what it could find in such a store. */
+export function unconfirmedErasure(name: string): YarrowError {
+  return new YarrowError("YARROW_ARCHIVE_REFUSED", `the archive may still hold ${name}, because ${UNORDERED_STORE}`, {
+    hint: "Only the archive is affected. Peers erase the document as usual.",
+  });
 }
 
 /** A divisible upload ran long and failed. The store's `uploadBytesMax` is now smaller. */

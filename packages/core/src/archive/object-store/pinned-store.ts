@@ -72,6 +72,10 @@ export class PinnedStore implements ObjectStore {
     return this.#checked(async () => this.#storage.removeLeftovers?.(signal), signal);
   }
 
+  isUnordered(): boolean {
+    return this.#storage.isUnordered?.() === true;
+  }
+
   async #checked<T>(call: () => Promise<T>, signal: AbortSignal | undefined): Promise<T> {
     if (!isFolder(this)) return call();
     await this.#check(false, signal);

@@ -7,6 +7,7 @@ import { assert } from "@yarrow/protocol";
 import { CredentialSource } from "./credentials.ts";
 import { assertKey, isKey } from "./keys.ts";
 import { listFolders } from "./list-folders.ts";
+import { ListingOrder } from "./listing-order.ts";
 import type { Entry, Page, PageStart } from "./list-folders.ts";
 import { ChecksumError } from "./object-store.ts";
 import type { ObjectStore, UploadHints } from "./object-store.ts";
@@ -45,6 +46,7 @@ class S3Store implements ObjectStore {
   readonly #prefix: string;
   /** The version of ListObjects that this store supports. */
   #listing: 1 | 2 = 1;
+  readonly #order = new ListingOrder();
 
   constructor(client: S3Client) {
     this.url = client.address.url;
@@ -105,7 +107,8 @@ class S3Store implements ObjectStore {
 
   async *list(prefix: string, after = "", signal?: AbortSignal): AsyncGenerator<Entry> {
     signal?.throwIfAborted();
-    yield* listFolders((folder, start) => this.#readPage(folder, start, signal), prefix, after);
+    const readSorted = this.#order.checked((folder, start) => this.#readPage(folder, start, signal));
+    yield* listFolders(readSorted, prefix, after);
   }
 
   async remove(keys: readonly string[], signal?: AbortSignal): Promise<void> {
@@ -118,6 +121,10 @@ class S3Store implements ObjectStore {
 
   silence(): string | undefined {
     return this.#client.silence();
+  }
+
+  isUnordered(): boolean {
+    return this.#order.isUnordered;
   }
 
   uploadBytesMax(): number {

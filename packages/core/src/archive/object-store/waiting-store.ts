@@ -71,6 +71,10 @@ export class WaitingStore implements ObjectStore {
     return this.#repeat(() => this.#storage.remove(keys, signal), signal);
   }
 
+  isUnordered(): boolean {
+    return this.#storage.isUnordered?.() === true;
+  }
+
   async #repeat<T>(call: () => Promise<T>, signal: AbortSignal | undefined): Promise<T> {
     const { onWaiting, limitMs = OUTAGE_MS_MAX, pauseMs = PAUSE_MS } = this.#options;
     let failedAt: number | undefined;

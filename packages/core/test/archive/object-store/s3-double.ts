@@ -4,11 +4,15 @@ import http from "node:http";
 import { onTestFinished } from "vitest";
 
 const PAGE = 3;
+const ORDERS = { keys: (key) => key, folders: (key) => key.replace(/\/$/, "") };
+
+/** Lists the last key first, and so puts a listing that starts after an early key at its end. */
+export const backwards = (key) => `${[...key].map((letter) => 999 - letter.charCodeAt(0)).join("")}~`;
 
 /**
- * `order`: how it sorts what it lists, "keys" or "folders" (see list-folders.ts). `listings`: the kinds that it knows. `ranges`: whether it
- * knows them. `failures`: handlers for the next requests, each of which gets one; the last of them answers all that follow when
- * `isLasting` is set.
+ * `order`: how it sorts what it lists, "keys" or "folders" (see list-folders.ts), or by a function of each key. `listings`: the kinds
+ * that it knows. `ranges`: whether it knows them. `failures`: handlers for the next requests, each of which gets one; the last of them
+ * answers all that follow when `isLasting` is set.
  */
 export async function startS3Double({ order = "keys", listings = [1, 2], ranges = true } = {}) {
   const objects = new Map();
@@ -76,7 +80,7 @@ export async function startS3Double({ order = "keys", listings = [1, 2], ranges 
       const [name, ...below] = key.slice(prefix.length).split("/");
       entries.set(prefix + name + (below.length > 0 ? "/" : ""), body.length);
     }
-    const storage = (key) => (order === "keys" ? key : key.replace(/\/$/, ""));
+    const storage = ORDERS[order] ?? order;
     const sorted = [...entries.keys()].sort((a, b) => (storage(a) < storage(b) ? -1 : 1));
     const rest = sorted.filter((key) => after === null || storage(key) > storage(after));
     const page = rest.slice(0, PAGE);

@@ -6,7 +6,7 @@ import { LONG } from "@yarrow/testing/rounds";
 import { openS3Store } from "../../../src/archive/object-store/s3-store.ts";
 import { makeTemporaryFolder } from "../../store/temporary-folder.ts";
 import { describeObjectStore } from "./store-contract.ts";
-import { refuse, startS3Double } from "./s3-double.ts";
+import { backwards, refuse, startS3Double } from "./s3-double.ts";
 
 const SECRETS = { AWS_SECRET_ACCESS_KEY: "not-for-anybody", AWS_SESSION_TOKEN: "nor-this" };
 const HURRY = { tries: 3, pauseMs: 1, answerMs: 30_000 };
@@ -44,6 +44,34 @@ describe("a bucket of a store that sorts by keys", () => {
 
 describe("a bucket of a store that sorts by folders, and sends no parts", () => {
   describeObjectStore(async () => openAt(await startS3Double({ order: "folders", ranges: false })));
+});
+
+describe("the order of listings", () => {
+  const KEYS = ["a-b/x", "a-c", "a.d", "a/x", "b", "c", "d", "e"];
+  const listAll = async (order, keys) => {
+    const store = await openAt(await startS3Double({ order }));
+    for (const key of keys) await store.put(key, bytes);
+    const listed = await Array.fromAsync(store.list(""), ({ key }) => key);
+    return { store, listed };
+  };
+
+  test.each(["keys", "folders"])("[ARC374] a store that sorts by %s is in order", async (order) => {
+    const { store, listed } = await listAll(order, KEYS);
+    expect(listed).toEqual(KEYS);
+    expect(store.isUnordered()).toBe(false);
+  });
+
+  test.each([[KEYS], [["a/x", "b/x"]]])("[ARC374] another order is noticed, and hides none of %j", async (keys) => {
+    const { store, listed } = await listAll(backwards, keys);
+    expect(listed).toEqual(keys);
+    expect(store.isUnordered()).toBe(true);
+    expect(await Array.fromAsync(store.list("", keys[0]), ({ key }) => key)).toEqual(keys.slice(1));
+  });
+
+  test("[ARC374] sorted pages that come in the wrong order are noticed", async () => {
+    const { store } = await listAll((key) => key.replace(/a$/, "z"), ["a", "b", "c", "d"]);
+    expect(store.isUnordered()).toBe(true);
+  });
 });
 
 describe("a bucket of a store that knows only the second kind of listing", () => {
