@@ -405,7 +405,8 @@ export type YarrowErrorCode =
   /**
    * The archive's object store rejected the request, and retrying will not help. Typical causes are wrong credentials,
    * missing permissions, a missing bucket, a full disk or a wrong clock. The message and hint say which. See [settings
-   * and permissions](../guides/archive.md).
+   * and permissions](../guides/archive.md). An erasure also fails with it if the store
+   * [lists out of order](storage.md#compatible-stores).
    */
   | "YARROW_ARCHIVE_REFUSED"
   /**
