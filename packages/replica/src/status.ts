@@ -35,6 +35,8 @@ export interface ReplicaLinkStatus {
    * has the address. Undefined while there is no link.
    */
   readonly protection: "peers" | "server" | "none" | undefined;
+  /** Whether the other peer knows the cluster's owner, and so refuses expelled peers. Undefined while there is no link. */
+  readonly checksMembers: boolean | undefined;
   /** The newest version of the peer protocol that the other side supports. */
   readonly protocol: number | undefined;
   /** The other peer's Yarrow version. Undefined while there is no link, or if it reports none. */
@@ -193,6 +195,7 @@ function describeOpenLinks({ links, lag, reconciler, merges, now }: StatusParts)
     peerId: link.peerId,
     publicKey: link.proved ? `ed25519:${toBase64UrlEncoded(link.hello!.publicKey)}` : undefined,
     protection: protectionOf(link),
+    checksMembers: link.checksMembers,
     protocol: link.hello?.protocolMax,
     version: link.hello?.release,
     unansweredMs: link.unansweredMs(now),
@@ -264,6 +267,7 @@ export function describeAbsent(
     peerId,
     publicKey: undefined,
     protection: undefined,
+    checksMembers: undefined,
     protocol: undefined,
     version: undefined,
     unansweredMs: undefined,

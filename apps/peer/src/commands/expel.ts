@@ -7,12 +7,15 @@ import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
 import { usageError } from "../failure.ts";
 import { printJson, printLine } from "../stdout.ts";
+import { note } from "../terminal/note.ts";
 import { printable } from "../terminal/paint.ts";
+import { withName } from "../terminal/peer-name.ts";
 import { pathArgument, peerOptions } from "./options.ts";
 import type { ControlOptions } from "./options.ts";
 import { afterAll, findOwner } from "./owner-key.ts";
 import { examples, addHelp } from "./help.ts";
 
+type Link = StatusReport["links"][number];
 type Member = StatusReport["members"]["known"][number];
 
 interface ExpelOptions extends ControlOptions {
@@ -32,7 +35,8 @@ export function defineExpel(command: Command, end: (code: ExitCode) => void): vo
   peerOptions(command);
   addHelp(
     command,
-    "The expelled peer need not be reachable, and it keeps the data on its disk. Members that are offline learn of the change when they reconnect. With --json: {expelled}.",
+    "The expelled peer need not be reachable, and it keeps the data on its disk. Members that are offline learn of the change when they reconnect. With --json: {expelled, notChecking[{peerId, name}]}.",
+    "Exit code 1 also means that the expulsion is recorded, but a linked peer does not check members, so the expelled peer can still replicate through it. The command is safe to repeat.",
     examples("yarrow expel 5b12c0 --data ./a"),
   );
 }
@@ -58,10 +62,25 @@ async function expel(given: string, options: ExpelOptions): Promise<ExitCode> {
       owner.say({ clusterId, peerId: member.peerId, publicKey: member.publicKey, standing: "expelled", at }),
     ];
     await peer.ask("POST /members", { body: { owner: owner.publicKey, statements } });
-    if (options.json) await printJson({ expelled: member.peerId });
+    const notChecking = findNotChecking(await replicaStatus(peer, options.space), member);
+    if (options.json) await printJson({ expelled: member.peerId, notChecking });
     else await printLine(`expelled peer ${member.peerId}; other members learn of this as soon as they are linked`);
-    return EXIT_CODES.good;
+    if (notChecking.length === 0) return EXIT_CODES.good;
+    const names = notChecking.map(({ peerId, name }) => withName(peerId!, name)).join(", ");
+    note(
+      `the expelled peer may still read and write through these linked peers, which do not check members: ${names}`,
+      `Restart each of them with --owner ${owner.publicKey}, and repeat this command. At a peer with --trust, remove ${member.publicKey} from the list instead.`,
+    );
+    return EXIT_CODES.failed;
   });
+}
+
+/** The linked peers that ignore expulsions, because they know no owner or go by a list of trusted keys. */
+function findNotChecking({ links, version }: StatusReport, expelled: Member): Pick<Link, "peerId" | "name">[] {
+  const others = links.filter(({ state, publicKey }) => state === "open" && publicKey !== expelled.publicKey);
+  if (others.some((link) => !Object.hasOwn(link, "checksMembers")))
+    note(`warning: this peer runs Yarrow ${version}, which cannot tell whether its linked peers check members`);
+  return others.filter(({ checksMembers }) => checksMembers === false).map(({ peerId, name }) => ({ peerId, name }));
 }
 
 /**

@@ -68,8 +68,8 @@ describe("[CLI55] the owner of a cluster", () => {
       .toMatchObject({ state: "open", role: "writer" });
   });
 
-  test("expels a peer by a prefix of its id, which needs the owner key", async () => {
-    const [, , gone] = peers as [Peer, Peer, Peer];
+  test("expels a peer by a prefix of its id, which needs the owner key, and fails until every peer checks members", async () => {
+    const [, unchecking, gone] = peers as [Peer, Peer, Peer];
     const other = join(bench.folder, "other.key");
     expect(await say(["expel", gone.peerId, "--data", data, "--owner-key", other])).toMatchObject({
       code: 2,
@@ -80,9 +80,18 @@ describe("[CLI55] the owner of a cluster", () => {
     expect((await command("expel", "nobody")).stderr).toContain("peer nobody is not a member of this cluster");
     expect(isLinked(host, gone)).toBe(true);
     expect((await command("expel", host.peerId)).stderr).toContain("on another member");
-    expect(await command("expel", gone.peerId.slice(0, 8))).toMatchObject({ code: 0 });
+    const { owner } = host.status().members;
+    const incomplete = await command("expel", gone.peerId.slice(0, 8));
+    expect(incomplete).toMatchObject({ code: 1, stderr: expect.stringContaining(`--owner ${owner}`) });
+    expect(incomplete.stderr).toContain(`do not check members: ${unchecking.peerId}`);
     await expect.poll(() => isLinked(host, gone)).toBe(false);
     expect((await say(["status", "--data", data])).stdout).toContain(`${gone.peerId.slice(0, 12)} expelled`);
+
+    await unchecking.close();
+    const restarted = await start("b", { peers: [host.url!], owner });
+    const openLinks = () => host.status().links.filter(({ state }) => state === "open");
+    await expect.poll(openLinks).toMatchObject([{ peerId: restarted.peerId, checksMembers: true }]);
+    expect(await command("expel", gone.peerId)).toMatchObject({ code: 0 });
     const there = ["--data", join(bench.folder, "c"), "--owner-key", ownerKey];
     expect((await say(["invite", ...there])).stderr).toContain("this peer was expelled");
   });

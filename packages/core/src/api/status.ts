@@ -215,6 +215,8 @@ export interface LinkStatus {
    * which may be a proxy. Undefined while there is no link.
    */
   readonly protection: "peers" | "server" | "none" | undefined;
+  /** Whether the other peer knows the cluster's owner, and so refuses expelled peers. Undefined while there is no link. */
+  readonly checksMembers: boolean | undefined;
   /** The newest version of the peer protocol that the other peer supports. */
   readonly protocol: number | undefined;
   /** The other peer's Yarrow version. Undefined while there is no link, or if it reports none. */

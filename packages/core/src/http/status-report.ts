@@ -80,6 +80,7 @@ export const linkReport: z.ZodType<LinkReport> = z.object({
   via: peerId.nullable().describe("The peer that passes changes on while there is no direct link."),
   lastSeenMs: unknownAmount.describe("The time since the other peer was last linked, or 0 while it is."),
   health,
+  checksMembers: z.boolean().nullable().describe("Whether the other peer refuses expelled peers. Null without a link."),
 });
 
 const backupProgress = z.object({
