@@ -123,7 +123,7 @@ async function examine(title: string, peers: readonly PeerProcess[], journal: Jo
     different += contents.some((content) => JSON.stringify(content) !== JSON.stringify(contents[0])) ? 1 : 0;
   }
   const codes: (number | null)[] = [];
-  for (const peer of peers) codes.push((await peer.run("verify", "--deep", "--json")).code);
+  for (const peer of peers) codes.push((await peer.run("verify", "--deep", "--allow-missing", "--json")).code);
   return [
     { name: `${title}: roots are equal`, good: root !== "", found: root },
     { name: `${title}: no line is missing on any peer`, good: missing === 0, found: `${missing} missing` },

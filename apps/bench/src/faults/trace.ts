@@ -167,7 +167,7 @@ async function inspect(name: string, peer: PeerProcess): Promise<PeerEnding> {
   const read = copy.getText(TRACE_ROOT).toString();
   copy.destroy();
   const { root, documents } = await peer.status();
-  const verify = await peer.run("verify", "--deep", "--json");
+  const verify = await peer.run("verify", "--deep", "--allow-missing", "--json");
   const shown = detail.roots[TRACE_ROOT]?.value ?? "";
   return {
     peer: name,

@@ -89,7 +89,7 @@ async function measure(site: Site, count: number): Promise<Point> {
     "load a device's selection, seconds": await secondsOf(() => select(site, count)),
     "peak memory until then, MB": peakMB(peer.pid),
     "backup, seconds": await secondsOf(() => run(peer, "backup", backup)),
-    "verify, seconds": await secondsOf(() => run(peer, "verify", "--timeout", "10m")),
+    "verify, seconds": await secondsOf(() => run(peer, "verify", "--allow-missing", "--timeout", "10m")),
     "initial sync of a new peer, seconds": await secondsOf(async () => {
       await using second = await set.add("second", { peers: [peer.url] });
       await rootsEqual([peer, second], WAIT_MS);

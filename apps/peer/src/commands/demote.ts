@@ -20,7 +20,7 @@ import type { ControlOptions } from "./options.ts";
 import { changeRole, SWITCHOVER_EXAMPLE } from "./role.ts";
 
 interface DemoteOptions extends ControlOptions {
-  readonly requireConfirmed?: true;
+  readonly allowUnconfirmed?: true;
   readonly timeout: number;
 }
 
@@ -40,18 +40,18 @@ const PROGRESS_MS = 2_000;
 
 const KEEP = "Keep this peer's data folder, and promote no peer that has not confirmed.";
 const RETRY = `${KEEP} Remove the cause, and repeat this command. If a peer still lacks data, first run yarrow promote and yarrow wait --equal on this peer.`;
+const UNLINKED = `${KEEP} Link a peer, and repeat this command. To take writes again, run yarrow promote. For a peer that runs alone, --allow-unconfirmed makes this a warning.`;
 const WAIT = `${KEEP} The peer goes on sending. Repeat this command to wait for it.`;
 
 export function defineDemote(command: Command, end: (code: ExitCode) => void): void {
   command
     .description(
       "Make a running peer a read-only follower. It rejects writes immediately and keeps serving readers, who stay connected. " +
-        "The command then waits until the linked peers have stored its data, and names those that have. The role is saved in the data folder.",
+        "The command then waits until the linked peers have stored its data, and names those that have. It fails unless at least one peer is linked and each has confirmed. The role is saved in the data folder.",
     )
-    .option(
-      "--require-confirmed",
-      "fail unless at least one peer is linked and each has confirmed; the peer stays a follower",
-    )
+    .option("--allow-unconfirmed", "only warn if the demotion is not confirmed, as for a peer that runs alone")
+    // It asks for what the command always does.
+    .addOption(new Option("--require-confirmed").conflicts("allowUnconfirmed").hideHelp())
     .addOption(
       new Option("--timeout <duration>", "stop waiting after this time; the peer goes on sending")
         .argParser(durationArgument)
@@ -61,8 +61,8 @@ export function defineDemote(command: Command, end: (code: ExitCode) => void): v
   peerOptions(command);
   addHelp(
     command,
-    "Promote only a peer that has confirmed. Repeat the command to compare again, also after a restart. With --json: {peerId, role, before, writers, confirmed, peers}.",
-    examples(SWITCHOVER_EXAMPLE, ["yarrow demote --data ./a", "stop the writes; only warn if that is not confirmed"]),
+    "Promote only a peer that has confirmed. If the command fails for lack of a confirmation, the peer stays a follower until you promote it. Repeat the command to compare again, also after a restart. With --json: {peerId, role, before, writers, confirmed, peers}.",
+    examples(SWITCHOVER_EXAMPLE, ["yarrow demote --allow-unconfirmed --data ./a", "make a lone peer read-only"]),
   );
 }
 
@@ -125,7 +125,7 @@ class ConfirmationWait {
     if (first === undefined) return EXIT_CODES.good;
     const reasons = listNames(this.#failures.map(({ reason }) => printable(reason)));
     const message = `the demotion is not confirmed: ${reasons}`;
-    if (!this.#options.requireConfirmed) {
+    if (this.#options.allowUnconfirmed) {
       note(`warning: ${message}`, first.hint);
       return EXIT_CODES.good;
     }
@@ -164,7 +164,8 @@ function resultOf({ demotion, role }: StatusReport): Result {
     return { peers: [], failure: { reason, hint: `${KEEP} Repeat this command.` } };
   }
   const { state, peers } = demotion;
-  return state === "confirmed" ? { peers } : { peers, failure: { reason: obstacles(peers), hint: RETRY } };
+  if (state === "confirmed") return { peers };
+  return { peers, failure: { reason: obstacles(peers), hint: peers.length === 0 ? UNLINKED : RETRY } };
 }
 
 /** The role is already stored, so a peer that stops during the wait is demoted, but unconfirmed. */

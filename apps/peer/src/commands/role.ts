@@ -24,7 +24,7 @@ interface RoleOptions extends ControlOptions {
 }
 
 export const SWITCHOVER_EXAMPLE = [
-  "yarrow demote --require-confirmed --data ./a && yarrow promote --data ./b",
+  "yarrow demote --data ./a && yarrow promote --data ./b",
   "planned switchover to ./b, which is linked with ./a",
 ] as const;
 

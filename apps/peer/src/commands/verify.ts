@@ -20,7 +20,7 @@ import type { Block } from "./help.ts";
 
 interface VerifyOptions extends ControlOptions {
   readonly deep?: true;
-  readonly requireAll?: true;
+  readonly allowMissing?: true;
   readonly timeout: number;
 }
 
@@ -31,6 +31,9 @@ const TIMEOUT_MARGIN = 3;
 /** The most differing documents to print per peer. The JSON output is not cut to this. */
 const DOCUMENTS_SHOWN_MAX = 20;
 
+const MISSING_ADVICE =
+  "not every peer was compared: restore the links, or pass --allow-missing to check only the linked peers";
+
 export function defineVerify(command: Command, end: (code: ExitCode) => void): void {
   command
     .description(
@@ -38,7 +41,9 @@ export function defineVerify(command: Command, end: (code: ExitCode) => void): v
         "compares digests of the content, which takes time in proportion to the amount of data.",
     )
     .option("--deep", "compare the content itself, not only fingerprints")
-    .option("--require-all", "fail if a peer that should be linked is not, instead of only naming it")
+    .option("--allow-missing", "only name a peer that should be linked but is not, instead of failing")
+    // It asks for what the command always does.
+    .addOption(new Option("--require-all").conflicts("allowMissing").hideHelp())
     .addOption(
       new Option("--timeout <duration>", "stop checking and comparing after this long")
         .argParser(durationArgument)
@@ -54,7 +59,7 @@ export function defineVerify(command: Command, end: (code: ExitCode) => void): v
 const lesson: readonly Block[] = [
   "Each linked peer is reported as equal, different, moving (written to during the comparison) or unreachable. Peers that should be linked but are not are listed as not compared. History rows are checked last, as time allows; damage to them is reported but does not change the result.",
   "With --json: {equal, root, local{checked, unchecked, bad[], past{damaged[], complete}}, peers[{peerId, name, result, documents[{name, mine, theirs}]}], missing[{peerId, name, url, reason}]}. unchecked is present only if the timeout has ended the check.",
-  "Exit codes: 0 equal; 3 a document differs or is being written; 1 this replica is damaged or was not fully checked, a linked peer did not respond, or --require-all is set and a peer is not linked.",
+  "Exit codes: 0 equal; 3 a document differs or is being written; 1 this replica is damaged or was not fully checked, a linked peer did not respond, or a peer is not linked and --allow-missing is not set.",
   examples("yarrow verify --data ./a", "yarrow verify --data ./a --deep --timeout 5m --json"),
 ];
 
@@ -64,8 +69,9 @@ async function verify(peer: ControlClient, options: VerifyOptions): Promise<Repo
     deep ? "comparing content" : "comparing",
     peer.ask("POST /verify", { query: { deep, timeoutMs: options.timeout } }),
   );
-  const text = [formatReport(report, options.timeout), ...report.missing.map(formatMissing)].join("\n");
-  return { json: report, text, code: exitCodeFor(report, options.requireAll) };
+  const lines = [formatReport(report, options.timeout), ...report.missing.map(formatMissing)];
+  if (report.missing.length > 0 && !options.allowMissing) lines.push(MISSING_ADVICE);
+  return { json: report, text: lines.join("\n"), code: exitCodeFor(report, options.allowMissing) };
 }
 
 function merge(parts: readonly Part<object>[]): object {
@@ -74,9 +80,9 @@ function merge(parts: readonly Part<object>[]): object {
 }
 
 /** A difference takes precedence over an unreachable peer, because it is the finding that needs action. */
-export function exitCodeFor(report: VerifyReport, requireAll: boolean = false): ExitCode {
+export function exitCodeFor(report: VerifyReport, allowMissing: boolean = false): ExitCode {
   if (report.peers.some((peer) => peer.result === "different" || peer.result === "moving")) return EXIT_CODES.different;
-  if (requireAll && report.missing.length > 0) return EXIT_CODES.failed;
+  if (!allowMissing && report.missing.length > 0) return EXIT_CODES.failed;
   return report.equal ? EXIT_CODES.good : EXIT_CODES.failed;
 }
 

@@ -443,12 +443,17 @@ describe("link", () => {
   });
 });
 
-test("[CLI70] verify names a configured peer that is unreachable, and fails for it only with --require-all", async () => {
+test("[CLI70] verify names a configured peer that is unreachable, and fails for it unless it gets --allow-missing", async () => {
   const [data, url] = [join(bench.folder, "alone"), "ws://127.0.0.1:1"];
   await using _peer = await createPeer({ data, cluster: "alone", peers: [url] });
-  const plain = await say(["verify", "--data", data]);
-  expect([plain.code, plain.stdout]).toEqual([0, expect.stringMatching(/127\.0\.0\.1:1\/?: not compared/)]);
-  const strict = await say(["verify", "--data", data, "--require-all", "--json"]);
+  const lenient = await say(["verify", "--data", data, "--allow-missing"]);
+  expect([lenient.code, lenient.stdout]).toEqual([0, expect.stringMatching(/127\.0\.0\.1:1\/?: not compared/)]);
+  for (const words of [[], ["--require-all"]]) {
+    const outcome = await say(["verify", "--data", data, ...words]);
+    expect(outcome).toMatchObject({ code: 1, stdout: expect.stringContaining("pass --allow-missing") });
+  }
+  expect(await say(["verify", "--data", data, "--require-all", "--allow-missing"])).toMatchObject({ code: 2 });
+  const strict = await say(["verify", "--data", data, "--json"]);
   const missing = [{ peerId: null, url: expect.stringContaining(url), reason: expect.any(String) }];
   expect([strict.code, JSON.parse(strict.stdout)]).toMatchObject([1, { equal: true, missing }]);
 });

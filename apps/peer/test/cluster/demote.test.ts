@@ -11,18 +11,22 @@ import { say } from "../helpers/say.ts";
 
 const isEqual = (peer) => peer.status().links.some(({ equal }) => equal);
 
-test("[ROL23] without a link, demote warns and succeeds, and fails only if a confirmation is required", async () => {
+test("[ROL23] without a link, demote fails, and only warns with --allow-unconfirmed", async () => {
   const data = temporaryFolder();
   const peer = await startPeer({ data });
-  const strict = await say(["demote", "--require-confirmed", "--json", "--data", data]);
+  const strict = await say(["demote", "--json", "--data", data]);
   expect(strict).toMatchObject({
     code: 1,
-    stderr: expect.stringMatching(/YARROW_HANDOVER_FAILED[^]*repeat this command/),
+    stderr: expect.stringMatching(/YARROW_HANDOVER_FAILED[^]*repeat this command.*--allow-unconfirmed/),
   });
   expect(JSON.parse(strict.stdout)).toMatchObject({ role: "follower", before: "writer", confirmed: false, peers: [] });
   expect(peer.role).toBe("follower");
-  const plain = await say(["demote", "--data", data]);
-  expect(plain).toMatchObject({ code: 0, stderr: expect.stringMatching(/^warning: .*no peer is linked/) });
+  expect(await say(["demote", "--require-confirmed", "--data", data])).toMatchObject({ code: 1 });
+  expect(await say(["demote", "--require-confirmed", "--allow-unconfirmed", "--data", data])).toMatchObject({
+    code: 2,
+  });
+  const lenient = await say(["demote", "--allow-unconfirmed", "--data", data]);
+  expect(lenient).toMatchObject({ code: 0, stderr: expect.stringMatching(/^warning: .*no peer is linked/) });
   expect((await say(["status", "--data", data])).stdout).toMatch(/demotion +unconfirmed/);
 });
 
@@ -37,7 +41,7 @@ test("[ROL23] after its timeout, every space is a follower and the slow one goes
   expect(await limit("16k")).toMatchObject({ code: 0 });
   const noise = Array.from({ length: 20_000 }, () => crypto.randomUUID()).join("");
   await old.write("slow/scan", noise, { format: "text" });
-  const early = await say(["demote", "--require-confirmed", "--timeout", "100ms", "--data", data]);
+  const early = await say(["demote", "--timeout", "100ms", "--data", data]);
   expect(early).toMatchObject({ code: 1, stderr: expect.stringContaining("space slow: after 100 ms") });
   expect(old.status()).toMatchObject({
     demotion: { state: "sending" },

@@ -49,7 +49,7 @@ test("[SITE4] [SITE6] link list --problems and the metrics name exactly the site
     links: [{ name: "ill" }, { name: "gone" }],
     indirect: [{ name: "till" }],
   });
-  expect((await at("office", "verify", "--require-all")).code).toBe(1);
+  expect((await at("office", "verify")).code).toBe(1);
 
   const lines = (await office.metrics()).split("\n");
   expect(lines.filter((line) => line.startsWith("yarrow_peer_problem"))).toEqual([

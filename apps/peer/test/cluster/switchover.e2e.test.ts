@@ -92,7 +92,7 @@ test.each(Object.keys(ADMISSIONS))("[ROL20, ROL23] no acknowledged write is lost
   // The switchover names only the first follower of the chain.
   const { peerId } = JSON.parse(await yarrow(b.data, "status", "--json"));
   const atA = await startWriting(a, acknowledged, BACKLOG.records);
-  const demoted = JSON.parse(await yarrow(a.data, "demote", "--require-confirmed", "--json"));
+  const demoted = JSON.parse(await yarrow(a.data, "demote", "--json"));
   a.line.cut();
   expect(demoted).toMatchObject({ confirmed: true, peers: [{ peerId, state: "confirmed" }] });
   expect(await atA.ended).toBe("YARROW_FOLLOWER");
@@ -115,12 +115,12 @@ test.each(Object.keys(ADMISSIONS))("[ROL20, ROL23] no acknowledged write is lost
   await yarrow(returned.data, "wait", "--links", "1", "--timeout", "2m");
   const atC = await startWriting(c, acknowledged, 1);
   const atReturned = await startWriting(returned, acknowledged, 1);
-  await yarrow(returned.data, "demote", "--require-confirmed");
+  await yarrow(returned.data, "demote");
   expect(await atReturned.ended).toBe("YARROW_FOLLOWER");
   c.line.cut();
   await returned.process.end("SIGKILL");
   rmSync(returned.data, { recursive: true });
-  await yarrow(c.data, "demote");
+  await yarrow(c.data, "demote", "--allow-unconfirmed");
   await atC.ended;
   expect(missingAt(c, acknowledged)).toEqual([]);
   await c.process.end();

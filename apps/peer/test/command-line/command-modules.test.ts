@@ -38,6 +38,7 @@ describe("verify", () => {
   ): VerifyReport => ({
     equal,
     root: "",
+    missing: [],
     local: { checked: 1, bad, past: { damaged: [], complete: true } },
     peers: results.map((result) => ({ peerId: "" as VerifyReport["peers"][number]["peerId"], result, documents: [] })),
   });

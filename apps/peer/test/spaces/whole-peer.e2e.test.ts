@@ -72,7 +72,7 @@ describe("[SPC23] without --space", () => {
   });
 
   test.each([
-    ["demote", "promote", "role", ["follower", "writer"]],
+    ["demote --allow-unconfirmed", "promote", "role", ["follower", "writer"]],
     ["link pause", "link resume", "paused", [true, false]],
   ])("[SPC91] %s and %s change every replica", async (first, second, key, values) => {
     for (const [index, command] of [first, second].entries()) {
@@ -205,7 +205,7 @@ describe("[SPC25] a space whose folder is replaced", () => {
     await hq.pauseLinks(false);
     await put(shop, "shop/b");
     await expect.poll(() => hq.documents().length).toBe(2);
-    expect((await run("verify", "--require-all")).missing).toEqual([]);
+    expect((await run("verify")).missing).toEqual([]);
     // Deleting the list is the documented way to change the owner.
     expect((await replace(() => rmSync(join(own, "members")))).decidedBy).toBe("nobody");
   });

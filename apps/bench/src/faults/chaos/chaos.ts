@@ -89,7 +89,8 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
   await rootsEqual(set.peers);
   const findings = await audit(set.peers, DOCUMENTS, recorder);
   const verifyCodes = [];
-  for (const peer of set.peers) verifyCodes.push((await peer.run("verify", "--deep", "--json")).code);
+  for (const peer of set.peers)
+    verifyCodes.push((await peer.run("verify", "--deep", "--allow-missing", "--json")).code);
   const pending = (await Promise.all(set.peers.map((peer) => peer.status()))).map(({ documents }) => documents.pending);
   progress.end();
   return {

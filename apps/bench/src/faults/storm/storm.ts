@@ -258,7 +258,7 @@ async function openLinks(peers: readonly PeerProcess[]): Promise<number[]> {
 /** Retries, because a link killed by the last faults looks open until its silence timeout. */
 async function verifyOf(peer: PeerProcess) {
   for (let left = VERIFY_AGAIN; ; left--) {
-    const outcome = await peer.run("verify", "--deep", "--json");
+    const outcome = await peer.run("verify", "--deep", "--allow-missing", "--json");
     if (left === 0 || outcome.code !== 1 || !outcome.stdout.includes(`"unreachable"`)) return outcome;
     await pause(VERIFY_AGAIN_MS);
   }
