@@ -1,6 +1,6 @@
 /**
- * `node apps/acceptance/releases/stored-data.ts COMMIT` lets that release write a peer's database, a backup, an archive and its devices' stores. They go
- * to `apps/acceptance/releases/stored-data/VERSION/`, where the tests of every later release open them.
+ * `node apps/acceptance/releases/stored-data.ts COMMIT` lets that release write a peer's database, a backup, an export,
+ * an archive and its devices' stores. They go to `stored-data/VERSION/`, where the tests of every later release open them.
  */
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

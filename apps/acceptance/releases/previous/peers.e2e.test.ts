@@ -87,7 +87,7 @@ function startPage(user, sites) {
   onTestFinished(() => client.close());
   const note = client.open("note");
   const orders = collection(client, "orders/");
-  const saved = [];
+  const saved: string[] = [];
   const state = { isWorking: true };
   const work = async () => {
     while (state.isWorking) {

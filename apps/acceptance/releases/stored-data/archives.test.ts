@@ -10,11 +10,11 @@ import { readStored, releasesWith } from "./stored.ts";
 import { restoreArchive, summarizeArchive, verifyArchive } from "@yarrow/core";
 import { startPeer, temporaryFolder } from "@yarrow/core/test/peers.ts";
 
-function unpackArchive(release) {
+function unpackArchive(bytes) {
   const folder = temporaryFolder();
-  for (const [key, bytes] of deserialize(readStored(release, "archive.bin"))) {
+  for (const [key, content] of deserialize(bytes)) {
     mkdirSync(dirname(join(folder, key)), { recursive: true });
-    writeFileSync(join(folder, key), bytes);
+    writeFileSync(join(folder, key), content);
   }
   return pathToFileURL(folder).href;
 }
@@ -24,7 +24,7 @@ test("[STO38] the previous release has left an archive", () => {
 });
 
 test.for(releasesWith("archive.bin"))("[STO38] the archive of %s restores from a trimmed snapshot", async (release) => {
-  const url = unpackArchive(release);
+  const url = unpackArchive(readStored(release, "archive.bin"));
   expect((await summarizeArchive(url)).bases).toHaveLength(1);
   expect(await verifyArchive(url)).toMatchObject({ bad: [] });
 
@@ -36,4 +36,17 @@ test.for(releasesWith("archive.bin"))("[STO38] the archive of %s restores from a
   const [{ id }] = await peer.versions("notes");
   expect(await peer.read("notes", { format: "text", version: id })).toMatchObject({ content: "Monday" });
   expect(await text(await peer.readFile("notes", "plan"))).toBe("plan");
+});
+
+/** Each has a snapshot of two documents, and a log that edits one and deletes the other. The first has no manifests. */
+test.for(["0.1.0", "0.2.0", "0.3.0", "0.4.0"])("[STO38] the archive of %s restores with its log", async (release) => {
+  const url = unpackArchive(readStored(`early/${release}`, "archive.bin"));
+  expect((await summarizeArchive(url)).bases).toHaveLength(1);
+  expect(await verifyArchive(url)).toMatchObject({ bad: [] });
+
+  const data = temporaryFolder();
+  await restoreArchive(url, data, { cluster: "acme" });
+  const peer = await startPeer({ data, cluster: "acme" });
+  expect(peer.documents({ deleted: true })).toMatchObject([{ name: "gone", state: "deleted" }, { name: "notes" }]);
+  expect(await peer.read("notes", { format: "text", root: "body" })).toMatchObject({ content: "Monday and Tuesday" });
 });

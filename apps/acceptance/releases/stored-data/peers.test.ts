@@ -1,4 +1,4 @@
-/** Opens the databases and backups that earlier releases have written with `write/main.mjs`. */
+/** Opens the databases, backups and exports that earlier releases have written with `write/main.mjs`. */
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { expect, test } from "vitest";
@@ -7,6 +7,7 @@ import { PREVIOUS } from "../releases.ts";
 import { sweep } from "@yarrow/testing/rounds";
 import { restoreBackup } from "@yarrow/core";
 import { settle, startPeer, temporaryFolder } from "@yarrow/core/test/peers.ts";
+import { say } from "@yarrow/peer/test/helpers/say.ts";
 
 /** The stored updates must stay within the history window, or there would be nothing to search. */
 const CENTURY_MS = 100 * 365 * 86_400_000;
@@ -14,6 +15,11 @@ const SOURCES = {
   "office.db": (release, data) => unpackStored(release, "office.db", join(data, "yarrow.db")),
   "office.backup": (release, data) =>
     restoreBackup(unpackStored(release, "office.backup", join(temporaryFolder(), "backup")), data),
+  async "office.jsonl"(release, data) {
+    await using _peer = await startPeer({ data, cluster: "corpus", authors: true });
+    const file = unpackStored(release, "office.jsonl", join(temporaryFolder(), "office.jsonl"));
+    expect(await say(["import", file, "--data", data])).toMatchObject({ code: 0 });
+  },
 };
 const CASES = Object.keys(SOURCES).flatMap((file) => releasesWith(file).map((release) => [file, release]));
 
@@ -26,7 +32,8 @@ test.for(sweep(CASES))("[STO38] %s of %s opens with all that belongs to its docu
   await SOURCES[file](release, data);
   const peer = await startPeer({ data, cluster: "corpus", authors: true });
   expect(await Array.fromAsync(peer.records({ prefix: "orders/" }))).toHaveLength(6);
-  expect(await peer.renamedTo("orders/renamed")).toMatchObject({ to: "orders/renamed-2" });
+  // An export does not say where a document has gone.
+  if (file !== "office.jsonl") expect(await peer.renamedTo("orders/renamed")).toMatchObject({ to: "orders/renamed-2" });
   expect(peer.documents({ prefix: "notes/", deleted: true })).toMatchObject([{ state: "alive" }, { state: "deleted" }]);
   expect(await peer.read("notes/edited", { format: "text" })).toMatchObject({ content: "Monday" });
   expect(await peer.versions("notes/edited")).toMatchObject([{ label: "first" }]);

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { createPeer, restoreBackup } from "@yarrow/core";
 import type { Peer } from "@yarrow/core";
 import { afterAll, expect, test } from "vitest";
-import { Workbench } from "@yarrow/peer/test/helpers/command.ts";
+import { Workbench, run } from "@yarrow/peer/test/helpers/command.ts";
 import { fixturesOf } from "./fixtures.ts";
 
 const bench = new Workbench();
@@ -41,4 +41,14 @@ test("[STO38] a data folder of 0.1.0 opens whole after its peer was killed, and 
   expect((await lookInto(restored)).map(({ name }) => name)).toEqual(held.documents.map(({ name }) => name));
   expect((await restored.show("story"))?.roots["body"]?.value).toBe("once upon a time");
   await restored.close();
+});
+
+test("[STO38] an export of 0.1.0 imports", async () => {
+  const data = join(bench.folder, "imported");
+  await using peer = await createPeer({ data });
+  expect(await run(["import", unpack("notes.jsonl", "notes.jsonl"), "--data", data])).toMatchObject({ code: 0 });
+  for (const name of ["back", "story"]) {
+    const { contentDigest } = held.documents.find((document) => document.name === name);
+    expect(await peer.show(name)).toMatchObject({ contentDigest });
+  }
 });

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { createPeer, restoreBackup } from "@yarrow/core";
 import { afterAll, expect, test } from "vitest";
-import { Workbench } from "@yarrow/peer/test/helpers/command.ts";
+import { Workbench, run } from "@yarrow/peer/test/helpers/command.ts";
 import { fixturesOf } from "./fixtures.ts";
 
 const bench = new Workbench();
@@ -35,4 +35,11 @@ test("[STO38] a backup of 0.2.0 restores with its versions and authors", async (
   await restoreBackup(unpack("shop.backup", "shop.backup"), join(data, "spaces/shop"));
   await using peer = await createPeer({ ...OPTIONS, data });
   await expectHeld(peer, "shop/");
+});
+
+test("[STO38] a full export of 0.2.0 imports with its deletions, versions and authors", async () => {
+  const data = join(bench.folder, "imported");
+  await using peer = await createPeer({ ...OPTIONS, data, spaces: undefined });
+  expect(await run(["import", unpack("unlisted.jsonl", "unlisted.jsonl"), "--data", data])).toMatchObject({ code: 0 });
+  await expectHeld(peer, "notes/");
 });

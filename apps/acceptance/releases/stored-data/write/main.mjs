@@ -3,6 +3,7 @@
  * every kind of work offline. `../devices.test.ts` says what must become of it.
  */
 import "fake-indexeddb/auto";
+import { execFileSync } from "node:child_process";
 import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
 import * as core from "@yarrow/core";
@@ -18,6 +19,7 @@ import { authorize, editAs, lineTo, settle, site, sitesWithConflicts, until } fr
 import { writeStandby } from "./standby.mjs";
 import { writeDeletions, writeWiki } from "./wiki.mjs";
 
+const COMMAND = `node_modules/@yarrow/core/${manifest.bin.yarrow}`;
 const ORDERS = ["deleted", "ended", "patched", "recreated", "refused", "renamed", "untouched"];
 /** Before 0.7.0, the edit that breaks the rule is made offline, and is refused after the upgrade. */
 const HAS_RULES = "WriteRefusedError" in core;
@@ -75,6 +77,7 @@ await settle(office);
 await office.backup("out/office.backup");
 await office.close();
 copyFileSync("office/yarrow.db", "out/office.db");
+execFileSync(process.execPath, [COMMAND, "export", "out/office.jsonl", "--full", "--data", "office"]);
 if (IS_SINCE_0_11) await writeWiki();
 if (IS_SINCE_0_12) await writeDeletions();
 if (IS_SINCE_0_13) await writeArchive();
