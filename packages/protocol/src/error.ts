@@ -476,7 +476,7 @@ export type YarrowErrorCode =
   /**
    * An ephemeral peer has closed before another writer confirmed that it has all of its data. The message says what is
    * missing. The data folder is intact: keep it, and start a peer on it once a writer is reachable.
-   * `yarrow demote --require-confirmed` also fails with it: keep the folder, remove the cause, and repeat the command.
+   * `yarrow demote` also fails with it: keep the folder, remove the cause, and repeat the command.
    */
   | "YARROW_HANDOVER_FAILED"
   /**

@@ -144,6 +144,12 @@ export const PROBLEMS = {
     title: "Log lines are being dropped",
     remedy: "Restart the log collector, or free space on its disk.",
   },
+  /** The data folder has had a login, but the peer was started without one. */
+  login: {
+    message: "the login of this data folder is missing; clients are refused",
+    title: "The login is missing, and clients are refused",
+    remedy: "Start the peer with its usual `--auth`, or once with `--auth none` to make its documents public.",
+  },
   /** A job was recently stopped at the memory limit of its worker thread. */
   memory: {
     message: "a job was stopped because it needs too much memory",

@@ -96,14 +96,17 @@ export interface PeerOptions<Doc = Y.Doc> {
    * power failure. The object form can also require acknowledgements from other peers.
    */
   readonly durability?: "full" | "normal" | DurabilityOptions;
-  /** How long history is kept, in milliseconds. Default one day. */
+  /** How long history is kept, in milliseconds. Default: the data folder's last value, or else one day. */
   readonly historyMs?: number;
   /**
-   * Keeps deleted content in documents permanently, which `Y.snapshot` needs in clients that use `gc: false`. Default
-   * false: deleted content is garbage-collected and documents stay small.
+   * Keeps deleted content in documents permanently, which `Y.snapshot` needs in clients that use `gc: false`. Default:
+   * the data folder's last value, or else false, which keeps documents small.
    */
   readonly keepDeleted?: boolean;
-  /** Records which user wrote which text, for `peer.authors`. Set it on every writer. Default false. */
+  /**
+   * Records which user wrote which text, for `peer.authors`. Set it on every writer. Default: the data folder's last
+   * value, or else false.
+   */
   readonly authors?: boolean;
   /**
    * The ProseMirror schema that rich text from `write` and `PUT` is checked against: a `Schema`, or its `spec`, which may
@@ -174,16 +177,17 @@ export interface PeerOptions<Doc = Y.Doc> {
   readonly hocuspocus?: boolean;
   /**
    * Web origins that may use this peer (CORS), such as `https://notes.example`, or "*" for any. Pages on this machine
-   * and non-browser clients are always allowed. If unset, pages served through the same proxy are allowed too, and with
-   * `insecure` any page is.
+   * and non-browser clients are always allowed. If unset, `authorize` also allows pages on the peer's own host. Without
+   * `authorize`, `insecure` allows any page.
    */
   readonly allowOrigins?: readonly string[];
   /**
    * Authenticates and authorizes a caller. It is called for each document that a client opens and for each HTTP
    * request, before any resources are allocated. When it is set, pages from other origins are rejected unless
-   * `allowOrigins` lists them. If unset, any client that can reach the peer may write.
+   * `allowOrigins` lists them. If unset, any client that reaches the peer without a proxy may write. A data folder
+   * that has had a login serves no clients without one, until it is started once with "none".
    */
-  readonly authorize?: Authorize;
+  readonly authorize?: Authorize | "none";
   /**
    * Fetches a document from [your own database](../guides/own-database.md) when a name that was never written is first
    * used. Sessions, reads and writes wait for it, and fail with YARROW_LOAD_FAILED if it fails. It is asked again for
@@ -221,7 +225,7 @@ export interface PeerOptions<Doc = Y.Doc> {
   };
   /** Per-user limits for users that `authorize` admits. */
   readonly userLimits?: UserLimitOptions;
-  /** Allows listening on a non-loopback address without authentication or TLS. */
+  /** Allows clients of other machines, directly or through a proxy, without authentication or TLS. */
   readonly insecure?: boolean;
   /**
    * With `authorize`, accepts peer links that have no credential, even through a proxy. Any caller that reaches the peer

@@ -3,21 +3,28 @@ import { isLoopback } from "../base/network/host-port.ts";
 import type { LogLine } from "../base/monitoring/log.ts";
 import { admit } from "./admission.ts";
 import type { AdmissionSettings, Connection, Visitor } from "./admission.ts";
-import { cameThroughProxy } from "./origins.ts";
 import type { OriginGuard } from "./origins.ts";
 import type { Proxies } from "./proxies.ts";
 
 export interface ClientGuardParts {
   readonly endpoint: "listener" | "embedded";
   readonly settings: () => AdmissionSettings;
+  readonly lacksLogin: () => boolean;
   readonly origins: OriginGuard;
   readonly proxies: Proxies;
   readonly log: (line: LogLine) => void;
 }
 
+/** Headers that proxies add to a forwarded request. */
+const PROXY_HEADERS = ["forwarded", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip", "via"];
+
 const REMOTE_CLIENT =
-  "this peer has no authentication and accepts only local clients; pass the option authorize to createPeer, " +
-  "or insecure: true on a trusted network";
+  "this peer has no authentication and accepts only local clients, without a proxy; pass --auth (option authorize), " +
+  "or --insecure (option insecure) on a trusted network";
+
+export const LOGIN_MISSING =
+  "this data folder has had a login, but the peer was started without one, and serves no clients; pass --auth " +
+  '(option authorize), or --auth none (authorize: "none") once to make its documents public';
 
 export class ClientGuard {
   readonly #parts: ClientGuardParts;
@@ -29,20 +36,25 @@ export class ClientGuard {
 
   /** Returns why the request is rejected, or undefined if it may go on to authentication. */
   refusal(request: Visitor): string | undefined {
-    const { endpoint, settings, origins, proxies, log } = this.#parts;
+    const { endpoint, settings, lacksLogin, origins, proxies } = this.#parts;
+    if (lacksLogin()) return this.#refuse(LOGIN_MISSING);
     const admission = admit(
       { kind: "client", endpoint, source: sourceOf(request, proxies), proof: "none" },
       settings(),
     );
-    if (admission !== "refused") return origins.refusal(request.headers);
-    if (!this.#hasLogged) log({ level: "warn", message: `rejected a client: ${REMOTE_CLIENT}`, fields: {} });
+    return admission === "refused" ? this.#refuse(REMOTE_CLIENT) : origins.refusal(request.headers);
+  }
+
+  #refuse(reason: string): string {
+    if (!this.#hasLogged) this.#parts.log({ level: "warn", message: `rejected a client: ${reason}`, fields: {} });
     this.#hasLogged = true;
-    return REMOTE_CLIENT;
+    return reason;
   }
 }
 
 export function sourceOf(request: Visitor, proxies: Proxies): Connection["source"] {
   const address = request.socket?.remoteAddress;
-  if (address === undefined || cameThroughProxy(request.headers) || proxies.isProxy(address)) return "proxy";
+  const isForwarded = PROXY_HEADERS.some((name) => request.headers[name] !== undefined);
+  if (address === undefined || isForwarded || proxies.isProxy(address)) return "proxy";
   return isLoopback(address) ? "loopback" : "network";
 }

@@ -7,11 +7,8 @@
  * 1. Programs send no `Origin`, and installed apps and extensions send one that no website can have. Both are allowed.
  * 2. `Host` proves nothing: with DNS rebinding, any name can point to loopback and then appears in both `Host` and
  *    `Origin`.
- * 3. A page cannot set the headers of a WebSocket request. Proxy headers therefore come from a real proxy, and not from
- *    a browser on this machine.
- * 4. `authorize` may rely on cookies, which a browser sends for any page. With `authorize`, neither a proxy nor
- *    `insecure` allows other origins. A page on the requested host is allowed, which is safe because a rebound name has
- *    no cookies.
+ * 3. `authorize` may rely on cookies, which a browser sends for any page. With `authorize`, `insecure` allows no other
+ *    origins. A page on the requested host is allowed, which is safe because a rebound name has no cookies.
  */
 import type { IncomingHttpHeaders } from "node:http";
 import type { TLSSocket } from "node:tls";
@@ -29,8 +26,6 @@ export interface OriginPolicy {
   readonly authorizes?: boolean;
 }
 
-/** Headers that proxies add to a forwarded request. */
-const PROXY_HEADERS = ["forwarded", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip", "via"];
 /** Origins that are remembered as already logged. */
 const TOLD_MAX = 256;
 /** Longer origins are truncated in messages. */
@@ -77,10 +72,10 @@ function isAllowed(
   const url = URL.canParse(origin) ? new URL(origin) : undefined;
   if (url !== undefined && isLoopbackName(url.hostname)) return true;
   if (authorizes === true) return url !== undefined && isOwnPage(url, headers);
-  return listed === undefined && (insecure || cameThroughProxy(headers) || cameByTls(url, headers));
+  return listed === undefined && insecure;
 }
 
-/** See invariant 4. The port is ignored, because cookies ignore it too. */
+/** See invariant 3. The port is ignored, because cookies ignore it too. */
 function isOwnPage({ hostname }: URL, headers: IncomingHttpHeaders): boolean {
   return [headers.host, headers["x-forwarded-host"]].some((host) => hostnameOf(host) === hostname);
 }
@@ -103,18 +98,6 @@ export function mayUseCookies(request: AskingRequest, listed: readonly string[] 
   if (url.protocol !== "https:" && (url.protocol !== "http:" || isSecure)) return false;
   if (listed === undefined) return isOwnPage(url, headers);
   return [headers.host, headers["x-forwarded-host"]].includes(url.host);
-}
-
-export function cameThroughProxy(headers: IncomingHttpHeaders): boolean {
-  return PROXY_HEADERS.some((name) => headers[name] !== undefined);
-}
-
-/**
- * Detects a proxy that terminates TLS and forwards `Host`. Browsers forbid an https page to open a plain WebSocket, so
- * a request from an https page on the same host must have passed such a proxy.
- */
-function cameByTls(origin: URL | undefined, headers: IncomingHttpHeaders): boolean {
-  return origin?.protocol === "https:" && hostnameOf(headers.host) === origin.hostname;
 }
 
 function hostnameOf(host: string | readonly string[] | undefined): string | undefined {

@@ -15,6 +15,7 @@ import { changeCluster, Inspector } from "@yarrow/replica";
 import { writeSignInKeys } from "../members/auth-keys.ts";
 import { openSqliteStore } from "../store/open-store.ts";
 import { DATABASE_FILE } from "../store/database-file.ts";
+import type { StoredSettings } from "../store/metadata/settings-rows.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 import { checkRows } from "./check-rows.ts";
 import { damagedBackup, readManifest } from "./manifest.ts";
@@ -74,6 +75,7 @@ export function restoreBackup(
       verifyRoot(job, manifest, store);
       settle(store, job, manifest, report);
       if (manifest.signInKeys !== undefined) store.markAccessControlled();
+      store.settings.write(settingsOfBackup(store));
       change(store);
     });
     writeSignInKeys(target.made, manifest.signInKeys);
@@ -85,6 +87,12 @@ export function restoreBackup(
     fs.closeSync(descriptor);
     target?.release();
   }
+}
+
+/** A backup without the row of its login may have had one if it is marked as access-controlled. */
+export function settingsOfBackup(backup: SqliteStore): StoredSettings {
+  const stored = backup.settings.read();
+  return { ...stored, hasLogin: stored.hasLogin ?? backup.isAccessControlled };
 }
 
 function copyOut(file: string, from: number, { database }: BackupManifest, to: string, report: Report): void {

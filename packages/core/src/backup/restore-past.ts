@@ -16,7 +16,7 @@ import { SqliteStore } from "../store/sqlite-store.ts";
 import type { BackupManifest } from "../api/backup.ts";
 import { openAtRest } from "./read-database.ts";
 import type { Report } from "./progress.ts";
-import { explainFailure, refuseDamage } from "./restore-backup.ts";
+import { explainFailure, refuseDamage, settingsOfBackup } from "./restore-backup.ts";
 import { assertEmpty, RestoreTarget } from "./restore-target.ts";
 import { verifyBackup } from "./verify-backup.ts";
 
@@ -93,6 +93,8 @@ function writeFolder(
     const connection = new Connection(database, file);
     const source = new SqliteStore({ folder: file, connection, lock, now: () => 0 });
     if (hasSignInKeys || source.isAccessControlled) target.markAccessControlled();
+    target.settings.write(settingsOfBackup(source));
+    target.recordKeepDeleted(source.readKeepDeleted() === "now");
     const oldestMs = source.prunedThroughMs();
     if (timeMs < oldestMs) throw new HistoryGoneError(timeMs, oldestMs);
     const { alive, deleted } = source.counts();

@@ -25,7 +25,7 @@ import type { Caller } from "./route.ts";
 export interface AdminKeys {
   readonly token: string;
   /** Whether documents can be read without the token. This is so when the public port has no authentication either. */
-  readonly isOpen: boolean;
+  readonly isOpen: () => boolean;
 }
 
 export interface AdminServer {
@@ -43,7 +43,7 @@ export async function startAdminServer(
   sources: Api,
 ): Promise<AdminServer> {
   const access = new ConsoleAccess(token);
-  const guard = new AdminGuard(token, access, isOpen ? "read" : "observe");
+  const guard = new AdminGuard(token, access, () => (isOpen() ? "read" : "observe"));
   const connections = new AdminConnections();
   const server = createServer((request, response) => {
     // Documents share an origin with the console, so a browser must never treat one as a script or a page.
@@ -70,17 +70,17 @@ export async function startAdminServer(
   };
   const url = `http://${formatHostPort(binding.address)}`;
   const consoleUrl = (author?: string): string =>
-    `${url}${CONSOLE_PATH}${isOpen && author === undefined ? "" : `#code=${access.createCode(author)}`}`;
+    `${url}${CONSOLE_PATH}${isOpen() && author === undefined ? "" : `#code=${access.createCode(author)}`}`;
   return { url, consoleUrl, close };
 }
 
 class AdminGuard implements Guard {
   readonly #token: string;
   readonly #console: ConsoleAccess;
-  readonly #anonymous: Right;
+  readonly #anonymous: () => Right;
 
   /** `anonymous` is the right of a caller without the token. */
-  constructor(token: string, access: ConsoleAccess, anonymous: Right) {
+  constructor(token: string, access: ConsoleAccess, anonymous: () => Right) {
     this.#console = access;
     this.#token = token;
     this.#anonymous = anonymous;
@@ -90,7 +90,7 @@ class AdminGuard implements Guard {
     const given = bearerOf(request);
     // A different token is not an error, because proxies and monitors send credentials of their own.
     if (isEqual(given, this.#token)) return { right: "operate", user: undefined };
-    return this.#console.callerOf(given, route) ?? { right: this.#anonymous, user: undefined };
+    return this.#console.callerOf(given, route) ?? { right: this.#anonymous(), user: undefined };
   }
 
   refuse(): HttpError {

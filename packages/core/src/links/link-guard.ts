@@ -22,6 +22,8 @@ export interface LinkGuardOptions {
   readonly folder: string;
   readonly listen: HostPort | undefined;
   readonly authorize: unknown;
+  /** Links are then checked as they were with the login. */
+  readonly lacksLogin?: boolean;
   readonly insecure: boolean;
   readonly insecureLinks: boolean;
   /** The addresses that the operator gave. */
@@ -82,9 +84,9 @@ export class LinkGuard {
 
   /** The current settings. They change when the cluster gets an owner. */
   readonly settings = (): AdmissionSettings => {
-    const { authorize, insecure, insecureLinks } = this.#options;
+    const { authorize, lacksLogin = false, insecure, insecureLinks } = this.#options;
     const checksKeys = this.#credentials.roleOf !== undefined;
-    return { authenticates: authorize !== undefined, checksKeys, insecure, insecureLinks };
+    return { authenticates: authorize !== undefined || lacksLogin, checksKeys, insecure, insecureLinks };
   };
 
   /** Replaces the addresses that the operator gave. */

@@ -17,6 +17,10 @@ export interface Backend {
   readonly problems: Problems;
   /** Undefined if clients are not authenticated. */
   readonly authentication: Authentication | undefined;
+  /** Whether the documents outside spaces have had a login that this start lacks. Such a space is closed instead. */
+  readonly lacksLogin: () => boolean;
+  /** Whether any replica needs a login, so that reading at the admin address needs a token. */
+  readonly isProtected: () => boolean;
   readonly sessions: UpgradeTargets["sessionSockets"];
   /** Undefined without spaces. */
   readonly router: ClientRouter | undefined;

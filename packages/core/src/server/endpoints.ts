@@ -156,12 +156,12 @@ export class Endpoints {
 
   #guards(endpoint: Guards["endpoint"]): Guards {
     const { options } = this.#parts;
-    const { authentication } = this.#backend;
+    const { authentication, lacksLogin } = this.#backend;
     const { log, proxies } = options;
     // Peer keys play no part in admitting clients.
     const settings = { ...options, authenticates: options.authorize !== undefined, checksKeys: false };
     const origins = new OriginGuard({ ...options, authorizes: options.authorize !== undefined }, log);
-    const clients = new ClientGuard({ endpoint, settings: () => settings, origins, proxies, log });
+    const clients = new ClientGuard({ endpoint, settings: () => settings, lacksLogin, origins, proxies, log });
     const http = new ServiceGuard({
       authentication,
       allowOrigins: options.allowOrigins,

@@ -57,9 +57,9 @@ export class ProcessFrontend implements Frontend {
     this.#parts = parts;
     this.#backend = backend;
     this.#endpoints = new Endpoints(parts, backend);
-    const { admin: address, folder, serveRegardless, authorize } = parts.options;
+    const { admin: address, folder, serveRegardless } = parts.options;
     const { operatorApi: sources, problems } = backend;
-    const keys = (): AdminKeys => ({ token: readAdminToken(folder), isOpen: authorize === undefined });
+    const keys = (): AdminKeys => ({ token: readAdminToken(folder), isOpen: () => !backend.isProtected() });
     this.#admin = address && new AdminAddress({ address, keys, sources, problems, serveRegardless });
     this.#metrics = new PeerMetrics(peer);
     this.#metricsAddress = new MetricsAddress(parts.options, peer, problems);

@@ -336,6 +336,9 @@ export class Host {
     return {
       problems: this.#problems,
       authentication: this.#authentication,
+      lacksLogin: () => directory.root?.lacksLogin() === true,
+      isProtected: () =>
+        this.#authentication !== undefined || directory.running().some(({ lacksLogin }) => lacksLogin()),
       sessions: this.#sockets,
       router: this.#sockets,
       linkTargets: this.#sockets.linkTargets,

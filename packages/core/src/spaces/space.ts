@@ -60,7 +60,7 @@ export class Space {
 
   /** Whether clients are refused. */
   get closed(): boolean {
-    return this.#plan.closed;
+    return this.#plan.closed || this.backend?.lacksLogin() === true;
   }
 
   get role(): SpacePlan["role"] {

@@ -13,7 +13,7 @@ const COLUMNS = [OFF, { ...OFF, insecure: true }, AUTH, { ...AUTH, insecure: tru
 const TABLE = `
   client  listener         loopback  none          open     open     token      token      token
   client  listener         network   none          open     open     token      token      token
-  client  listener         proxy     none          open     open     token      token      token
+  client  listener         proxy     none          refused  open     token      token      token
   client  embedded         loopback  none          open     open     token      token      token
   client  embedded         network   none          refused  open     token      token      token
   client  embedded         proxy     none          refused  open     token      token      token
@@ -23,8 +23,8 @@ const TABLE = `
   link    listener         loopback  same-user     open     open     local-key  local-key  insecure
   link    listener         network   none          open     open     refused    insecure   insecure
   link    listener         network   same-user     open     open     local-key  insecure   insecure
-  link    listener         proxy     none          open     open     refused    refused    insecure
-  link    listener         proxy     same-user     open     open     local-key  local-key  insecure
+  link    listener         proxy     none          refused  open     refused    refused    insecure
+  link    listener         proxy     same-user     local-key open     local-key  local-key  insecure
   link    embedded         loopback  none          open     open     refused    refused    insecure
   link    embedded         loopback  same-user     open     open     local-key  local-key  insecure
   link    embedded         network   none          refused  open     refused    insecure   insecure
@@ -98,10 +98,17 @@ it("[AUT9] a rejected client is told which options would admit it, and the log s
   const lines = [];
   const log = (line) => void lines.push(line);
   const origins = new OriginGuard({ allowOrigins: undefined, insecure: false }, log);
-  const guard = new ClientGuard({ endpoint: "embedded", settings: () => OFF, origins, proxies: new Proxies([]), log });
+  const guard = new ClientGuard({
+    endpoint: "embedded",
+    settings: () => OFF,
+    lacksLogin: () => false,
+    origins,
+    proxies: new Proxies([]),
+    log,
+  });
   const from = (remoteAddress) => guard.refusal({ headers: {}, socket: { remoteAddress } });
   expect(from("127.0.0.1")).toBeUndefined();
-  expect(from("192.0.2.7")).toMatch(/authorize.*insecure: true/);
-  expect(from(undefined)).toMatch(/authorize.*insecure: true/);
+  expect(from("192.0.2.7")).toMatch(/authorize.*option insecure/);
+  expect(from(undefined)).toMatch(/authorize.*option insecure/);
   expect(lines).toMatchObject([{ level: "warn", message: expect.stringContaining("authorize") }]);
 });

@@ -54,8 +54,9 @@ describe("a peer behind a proxy", () => {
     [{ via: "1.1 proxy" }],
     [{ host: "notes.example" }],
     [{ host: "notes.example:4321" }],
-  ])("[LNK23] serves the pages of its site: %j", (headers) => {
-    expect(door().isLetIn("https://notes.example", headers)).toBe(true);
+  ])("[LNK23] serves the pages of its site only with insecure: %j", (headers) => {
+    expect(door().isLetIn("https://notes.example", headers)).toBe(false);
+    expect(door({ insecure: true }).isLetIn("https://notes.example", headers)).toBe(true);
   });
 
   it("[LNK23] names the setting where the proxy says nothing of itself", () => {

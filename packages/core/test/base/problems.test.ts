@@ -44,7 +44,7 @@ it("[OPS13] a peer that serves regardless takes its admin address when it is fre
   const sources = { peer, metrics: undefined } as Partial<Sources> as Sources;
   const address = new AdminAddress({
     address: { host: "127.0.0.1", port },
-    keys: () => ({ token: "token", isOpen: true }),
+    keys: () => ({ token: "token", isOpen: () => true }),
     sources,
     problems,
     serveRegardless: true,

@@ -84,7 +84,7 @@ describe("handleUpgrade", () => {
     const host = await serveAll(peer);
     await connectSynced(`ws://${host}`, "n");
     const proxied = { "x-forwarded-for": "192.0.2.1" };
-    const reason = expect.stringMatching(/authorize.*insecure: true/);
+    const reason = expect.stringMatching(/authorize.*option insecure/);
     expect(await refusalOf(`ws://${host}/n`, proxied)).toEqual([403, reason]);
     expect(await refusalOf(`ws://${host}/`, proxied, LINK_SUBPROTOCOL)).toEqual([
       403,

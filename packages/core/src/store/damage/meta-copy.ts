@@ -16,8 +16,11 @@ import type { Connection } from "../connections/connection.ts";
 export const META_COPY_FILE = "meta-copy";
 /** The absence of a key has a meaning too. */
 export const COPIED_KEYS = [
+  "authors",
   "cluster_id",
+  "history_ms",
   "keep_deleted",
+  "login",
   "origins",
   "peer_id",
   "phase",
