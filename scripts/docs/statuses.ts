@@ -2,7 +2,6 @@
 import { table } from "./markdown.ts";
 
 const HTTP_STATUSES = [
-  ["207", "Some [records of a bulk write](../guides/records.md) have failed, and the others are written."],
   ["400, 413, 415", "The request is invalid or too large."],
   ["401", "The token is missing, invalid, expired or withdrawn. Get a new one."],
   [
@@ -14,6 +13,11 @@ const HTTP_STATUSES = [
   ["408", "An upload stalled while another one needed its memory."],
   ["409", "There is a conflict, such as an existing target, an unknown `base` or too many versions."],
   ["412", "A condition failed, and nothing was written."],
+  [
+    "422",
+    "A [validation rule](../guides/validation.md) has refused the write. Or some [records of a bulk " +
+      "write](../guides/records.md) have failed, and the others are written.",
+  ],
   ["429, 503", "A rate limit was reached, or the peer is busy. Retry after `Retry-After` seconds."],
   ["504", "A wait timed out. A write may be committed even so, so check `code` before you repeat it."],
   ["507", "The peer's disk is full. Use another peer."],

@@ -150,7 +150,7 @@ function describeRoute(key: string, route: Route, hasSpaces: boolean): object {
       ...(STATE_ROUTES.has(key)
         ? { 200: { ...success, headers: STATE_HEADERS }, 304: NOT_MODIFIED }
         : { [emptyStatus ?? 200]: success }),
-      ...(route.isBulkWrite && { 207: { ...success, description: "Some items have failed; see their results." } }),
+      ...(route.isBulkWrite && { 422: { ...success, description: "Some items have failed; see their results." } }),
       default: { $ref: "#/components/responses/Refused" },
     },
   };

@@ -227,7 +227,7 @@ export function rawBody(types: readonly string[], bytesMax: number): BodySpec<Ra
 interface Described {
   /** The status of a success, if that has no body. */
   readonly emptyStatus?: number;
-  /** The route writes many items, and responds with 207 if any of them has failed. */
+  /** The route writes many items, and responds with 422 if any of them has failed. */
   readonly isBulkWrite?: true;
   /** The headers that a request must have. */
   readonly requestHeaders?: Readonly<Record<string, string>>;

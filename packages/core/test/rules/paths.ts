@@ -17,7 +17,7 @@ export async function startShop(rule, options = {}) {
     const init = { method, headers, body: type === "application/json" ? JSON.stringify(body) : body };
     const response = await fetch(peer.url.replace("ws", "http") + path, init);
     const result = await response.json();
-    if (response.ok) return result;
+    if (response.ok || "results" in result) return result;
     throw Object.assign(new Error(result.error), result, { status: response.status });
   };
   return { peer, http };

@@ -176,7 +176,7 @@ export const recordRoutes = {
         signal,
         ...hooks,
       });
-      return jsonReply(results.some((result) => "error" in result) ? 207 : 200, { results });
+      return jsonReply(results.some((result) => "error" in result) ? 422 : 200, { results });
     },
   }),
 };

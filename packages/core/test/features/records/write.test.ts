@@ -48,7 +48,7 @@ it("[BLK2] HTTP alters no value silently, and refuses too many records", async (
   const send = (body) => peer.fetch(new Request("http://localhost/records", { method: "POST", headers, body }));
   const bodyOf = (...values) => `{"records":[${values.map((n, at) => `{"name":"${at}","value":{"n":${n}}}`).join()}]}`;
   const response = await send(bodyOf("9007199254740993", "1e999", "1e30"));
-  expect(response.status).toBe(207);
+  expect(response.status).toBe(422);
   expect(outcomesOf((await response.json()).results)).toEqual([
     "YARROW_CONTENT_INVALID",
     "YARROW_CONTENT_INVALID",
