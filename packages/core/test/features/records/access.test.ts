@@ -54,7 +54,7 @@ it("[BLK6] the hook decides about each name, and its refusals do not lock the ca
   const peer = await startPeer({ authorize, load: ({ name }) => loaded.push(name) && "empty" });
   const denied = [...numbered("no/", SIGN_IN_FAILURES_MAX + 10), { name: "read-only", value: {} }];
   const { status, json } = await post(peer.url, {}, [...denied, ...recordsOf({ fails: {}, own: {} })]);
-  expect(status).toBe(207);
+  expect(status).toBe(422);
   expect(outcomesOf(json.results)).toEqual([...denied.map(() => "YARROW_ACCESS_DENIED"), "YARROW_PEER_BUSY", true]);
   expect(namesOf((await get(peer.url, {})).json.records)).toEqual(["own"]);
   expect(loaded).toEqual(["own"]);

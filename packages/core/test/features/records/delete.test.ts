@@ -33,7 +33,7 @@ it("[BLK10] a deletion needs the right to manage, takes no value, and loads noth
     { name: "0003", delete: "yes" },
   ];
   const { status, json } = await post(peer.url, {}, [...records, ...invalid]);
-  expect(status).toBe(207);
+  expect(status).toBe(422);
   expect(outcomesOf(json.results)).toEqual([
     "YARROW_ACCESS_DENIED",
     true,
