@@ -13,6 +13,7 @@ import { note } from "../terminal/note.ts";
 import { printable } from "../terminal/paint.ts";
 import { createProgressBar } from "../terminal/progress-bar.ts";
 import { count, formatNumber } from "../terminal/quantity.ts";
+import { refuseEmptyPrefix } from "./empty-prefix.ts";
 import { addHelp, examples } from "./help.ts";
 import { choiceOption, collect, pathArgument, peerOptions } from "./options.ts";
 import type { ControlOptions } from "./options.ts";
@@ -60,6 +61,7 @@ export function defineRecords(command: Command, end: (code: ExitCode) => void): 
       "--encoding <name>",
       "read a file without a byte order mark in this encoding, such as windows-1252 (default: UTF-8)",
     )
+    .option("--all", "import every row of a CSV export, even if that undoes changes made since the export")
     .option("--dry-run", "check the file and count the changes without writing them")
     .action(async (file: string, flags: ImportFlags) => end(await importFile(file, flags)));
   const exporting = command
@@ -76,12 +78,13 @@ export function defineRecords(command: Command, end: (code: ExitCode) => void): 
   addHelp(
     importing,
     "The whole file is checked first, and only differences are written, so an import is safe to repeat. Dotted headers are nested fields. An empty cell removes its field. Fields and records that the file does not have are kept.",
-    "With --json: {records, changed, failed}. Exit code 1: the file is invalid, or the peer rejected a record.",
+    "Of a CSV export, only the edited rows are imported. An edited row fails if its record has changed or gone since the export.",
+    "With --json: {records, changed, failed, skipped}. Exit code 1: the file is invalid, or a record failed.",
     examples(IMPORT_EXAMPLE),
   );
   addHelp(
     exporting,
-    "Prints one {name, value} per line, or with --json an array of them. In CSV, the column _name has the names, and an apostrophe precedes text that a spreadsheet would run as a formula.",
+    "Prints one {name, value} per line, or with --json an array of them. In CSV, the column _name has the names, and _yarrow has checksums by which an import finds the edited rows. An apostrophe precedes text that a spreadsheet would run as a formula.",
     examples(EXPORT_EXAMPLE),
   );
   addHelp(command, examples(IMPORT_EXAMPLE, EXPORT_EXAMPLE, DELETE_EXAMPLE));
@@ -98,12 +101,14 @@ async function importFile(file: string, flags: ImportFlags): Promise<ExitCode> {
     },
   };
   const result = await withPeer(flags, (peer) => importRecords(file, { peer, options, bar })).finally(() => bar.end());
-  const { records, changed, failed } = result;
+  const { records, changed, failed, skipped } = result;
   // In a pipeline, this may be the only sign that the previous command failed.
   if (records === 0) options.note(`${options.place} contains no records`);
+  if (skipped > 0 && skipped === records) options.note("no row was edited; --all restores the exported values");
   const parts = [
     `${flags.dryRun ? "would write" : "wrote"} ${count(changed, "record")}`,
-    `${formatNumber(records - changed - failed)} unchanged`,
+    `${formatNumber(records - changed - failed - skipped)} unchanged`,
+    ...(skipped === 0 ? [] : [`${formatNumber(skipped)} skipped as not edited`]),
     ...(failed === 0 ? [] : [`${formatNumber(failed)} failed`]),
   ];
   await (flags.json ? printJson(result) : printLine(parts.join(", ")));
@@ -113,6 +118,7 @@ async function importFile(file: string, flags: ImportFlags): Promise<ExitCode> {
 async function exportAll(flags: ExportFlags): Promise<ExitCode> {
   const format = flags.csv ? "csv" : flags.json ? "array" : "lines";
   const { prefix = "", where, sort, fold } = flags;
+  refuseEmptyPrefix(flags.prefix);
   if (fold && sort === undefined) throw usageError("--fold needs --sort", "Name the field to order by.");
   await withPeer(flags, (peer) => exportRecords(peer, { prefix, where, sort, fold }, format));
   return EXIT_CODES.good;

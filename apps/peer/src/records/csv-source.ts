@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { usageError } from "../failure.ts";
 import { count } from "../terminal/quantity.ts";
-import { Column } from "./column.ts";
+import { Column, KEEPS_SHORTENED } from "./column.ts";
 import type { Reading } from "./column.ts";
 import { filled, findColumn } from "./csv-rows.ts";
 import type { CsvRow, Header } from "./csv-rows.ts";
@@ -18,13 +18,15 @@ import {
   normalText,
   pathOf,
   removedKeys,
+  STAMP_COLUMN,
   valueAt,
 } from "./fields.ts";
 import type { Fields, Path } from "./fields.ts";
 import { COLUMNS_MAX, SPELLINGS_MAX } from "./limits.ts";
 import { excerpt, invalidLine } from "./source.ts";
-import type { ReadOptions, Source, SourceRow, ToPatch } from "./source.ts";
+import type { ReadOptions, Source, SourceRow, ToChange } from "./source.ts";
 import { isAbbreviated, isShortened } from "./spellings.ts";
+import { Stamp } from "./stamp.ts";
 
 /** Where the cells of a column go. */
 interface Target {
@@ -37,6 +39,11 @@ interface Target {
   readonly inner: readonly Path[];
 }
 
+/** A row's line, its cells, and the indexes of those that an export has marked as text. */
+type Row = Required<CsvRow>;
+
+type UsualReadings = (text: string) => readonly Reading[];
+
 const TOTALS = /^(?:(?:grand )?total[es]?|totaal|sum|summe|gesamt|ergebnis):?$/i;
 const ROW_HINT = "Remove notes from the table, and put cells that contain the separator in quotes.";
 
@@ -48,6 +55,7 @@ export class CsvSource implements Source {
   /** The columns that become fields, by index. */
   readonly #columns = new Map<number, Column>();
   readonly #nameAt: number;
+  readonly #stampAt: number;
   readonly #idAt: number;
   readonly #text: ReadonlySet<number>;
   readonly #skipped: ReadonlySet<number>;
@@ -60,6 +68,7 @@ export class CsvSource implements Source {
     this.#header = header;
     this.#options = options;
     this.#nameAt = findColumn(cells, NAME_COLUMN);
+    this.#stampAt = findColumn(cells, STAMP_COLUMN);
     this.#idAt = options.idColumn === undefined ? -1 : findColumn(cells, options.idColumn);
     if (cells.length > COLUMNS_MAX)
       throw invalidLine(options, line, `has more than ${count(COLUMNS_MAX, "column")}`, "Import JSON instead.");
@@ -67,7 +76,7 @@ export class CsvSource implements Source {
     this.#skipped = this.#select("--skip", options.skip);
     const seen = new Set<string>();
     for (const [at, cell] of cells.entries()) {
-      if (cell.trim() === "" || at === this.#nameAt || this.#skipped.has(at)) continue;
+      if (cell.trim() === "" || at === this.#nameAt || at === this.#stampAt || this.#skipped.has(at)) continue;
       const name = headerOf(pathOf(cell));
       if (seen.has(name)) throw invalidLine(options, line, `has the column ${excerpt(name)} twice`, "Rename one.");
       seen.add(name);
@@ -76,53 +85,86 @@ export class CsvSource implements Source {
     this.rows = this.#read(rows);
   }
 
-  converter(sample: readonly Fields[]): ToPatch {
+  stampOf(text: string, line: number): Stamp | undefined {
+    if (this.#stampAt === -1 || this.#skipped.has(this.#stampAt)) return undefined;
+    const cell = parseRow(text, line).cells[this.#stampAt]?.trim() ?? "";
+    if (cell === "") return undefined;
+    const stamp = Stamp.parse(cell);
+    if (stamp !== undefined) return stamp;
+    throw invalidLine(
+      this.#options,
+      line,
+      `has a changed cell in the column ${STAMP_COLUMN}, so its edits cannot be told: ${excerpt(cell)}`,
+      "Edit a new export, and leave that column as it is. Or add --all to overwrite the records with every row.",
+    );
+  }
+
+  converter(sample: readonly Fields[]): ToChange {
     const targets = this.#targets(sample);
     const usual = this.#usualReadings();
-    return (text, line, stored) => {
-      const [cells, quoted] = JSON.parse(text) as [string[], number[]];
-      const patch = Object.create(null) as Fields;
-      for (const { at, column, path, example, inner } of targets) {
-        const [cell, before] = [normalText(cells[at] ?? ""), valueAt(stored, path)];
-        const [now, exported] = [cell.trim(), normalText(cellOf(before)).trim()];
-        // An export leaves the cell of an object empty, because its fields have columns of their own.
-        const isEmptied = hasFields(before) && inner.length === 0;
-        const becomesText = this.#text.has(at) && now !== "" && typeof before !== "string";
-        if (now === exported && !isEmptied && !becomesText) continue;
-        if (now !== exported && isShortened(now, exported)) {
-          const found = `line ${line} has ${excerpt(now)} for ${excerpt(exported)}`;
-          column.noteOnce("keeps the stored values that a spreadsheet has shortened", found);
-          continue;
-        }
-        if (isAbbreviated(now))
-          column.noteOnce(
-            "may have lost digits; format it as text in the spreadsheet",
-            `${excerpt(now)} on line ${line}`,
-          );
-        if (now.includes("\n") && now.split(this.#header.separator).length >= targets.length)
-          column.noteOnce("may have swallowed rows after a stray quote", `${excerpt(now)} on line ${line}`);
-        const known = exported === "" && !hasFields(before) ? example : before;
-        const isText = this.#text.has(at) || (quoted.includes(at) && typeof (known ?? "") === "string");
-        let value: unknown = now === "" ? null : now;
-        if (now !== "" && (at !== this.#idAt || this.#hasIntegerIds))
-          value = isText ? cell : column.convert(cell, line, known, usual);
-        const hasColumn = (key: Path): boolean =>
-          inner.some((other) => key.every((part, depth) => part === other[depth]));
-        if (isFields(value) && isFields(before)) {
-          value = changesOf(value, before, (key) => !hasColumn(key));
-          if (!hasFields(value)) continue;
-        }
-        for (const key of removedKeys(value, before)) if (!hasColumn(key)) column.noteRemoval(headerOf(key), line);
-        if (isDeepStrictEqual(value, before) || setField(patch, path, value)) continue;
-        const problem = `fills both the column ${excerpt(column.header)} and a column that contains it`;
-        throw invalidLine(this.#options, line, problem, "Dots in a header nest fields. Rename one of the columns.");
-      }
-      return patch;
+    return (text, line, stored, stamp) => {
+      const row = parseRow(text, line);
+      // A root that is an array is compared by index, so that its export changes nothing either.
+      const fields = { ...stored };
+      if (stamp === undefined) return { kind: "patch", patch: this.#patchOf(row, targets, fields, usual) };
+      const edited = targets.filter((target) => this.#isEdited(row, target, fields, stamp, usual));
+      if (edited.length === 0) return { kind: "unedited" };
+      if (stored === undefined) return { kind: "outdated" };
+      const patch = this.#patchOf(row, edited, fields, usual);
+      // Edits that the record has already, as after an earlier import of this file, are nobody else's changes.
+      const applied = edited.filter(({ path }) => valueAt(patch, path) === undefined).map(({ path }) => headerOf(path));
+      return hasFields(patch) && !stamp.describes(fields, applied) ? { kind: "outdated" } : { kind: "patch", patch };
     };
   }
 
+  #isEdited(row: Row, { at, column, path }: Target, stored: Fields, stamp: Stamp, usual: UsualReadings): boolean {
+    const text = normalText(row.cells[at] ?? "").trim();
+    const becomesText = this.#text.has(at) && text !== "" && typeof (valueAt(stored, path) ?? "") !== "string";
+    return becomesText || column.isEdited(text, row.line, stamp, row.quoted.includes(at), usual);
+  }
+
+  #patchOf({ line, cells, quoted }: Row, targets: readonly Target[], stored: Fields, usual: UsualReadings): Fields {
+    const patch = Object.create(null) as Fields;
+    for (const { at, column, path, example, inner } of targets) {
+      const [cell, before] = [normalText(cells[at] ?? ""), valueAt(stored, path)];
+      const [now, exported] = [cell.trim(), normalText(cellOf(before)).trim()];
+      // An export leaves the cell of an object empty, because its fields have columns of their own.
+      const isEmptied = hasFields(before) && inner.length === 0;
+      const becomesText = this.#text.has(at) && now !== "" && typeof before !== "string";
+      if (now === exported && !isEmptied && !becomesText) continue;
+      if (now !== exported && isShortened(now, exported)) {
+        const found = `line ${line} has ${excerpt(now)} for ${excerpt(exported)}`;
+        column.noteOnce(KEEPS_SHORTENED, found);
+        continue;
+      }
+      if (isAbbreviated(now))
+        column.noteOnce(
+          "may have lost digits; format it as text in the spreadsheet",
+          `${excerpt(now)} on line ${line}`,
+        );
+      if (now.includes("\n") && now.split(this.#header.separator).length >= this.#columns.size)
+        column.noteOnce("may have swallowed rows after a stray quote", `${excerpt(now)} on line ${line}`);
+      const known = exported === "" && !hasFields(before) ? example : before;
+      const isText = this.#text.has(at) || (quoted.includes(at) && typeof (known ?? "") === "string");
+      let value: unknown = now === "" ? null : now;
+      if (now !== "" && (at !== this.#idAt || this.#hasIntegerIds))
+        value = isText ? cell : column.convert(cell, line, known, usual);
+      const hasColumn = (key: Path): boolean =>
+        inner.some((other) => key.every((part, depth) => part === other[depth]));
+      if (isFields(value) && isFields(before)) {
+        value = changesOf(value, before, (key) => !hasColumn(key));
+        if (!hasFields(value)) continue;
+      }
+      for (const key of removedKeys(value, before)) if (!hasColumn(key)) column.noteRemoval(headerOf(key), line);
+      if (isDeepStrictEqual(value, before) || setField(patch, path, value)) continue;
+      const problem = `fills both the column ${excerpt(column.header)} and a column that contains it`;
+      throw invalidLine(this.#options, line, problem, "Dots in a header nest fields. Rename one of the columns.");
+    }
+    return patch;
+  }
+
   /** The readings that the file as a whole suggests for a cell. Guesses count only against the default. */
-  #usualReadings(): (text: string) => readonly Reading[] {
+  #usualReadings(): UsualReadings {
     const { separator } = this.#header;
     const columns = [...this.#columns].flatMap(([at, column]) =>
       at !== this.#idAt || this.#hasIntegerIds ? column : [],
@@ -235,6 +277,11 @@ export class CsvSource implements Source {
       .map((target) => ({ ...target, inner: inner.get(JSON.stringify(target.path))! }))
       .sort((a, b) => a.path.length - b.path.length);
   }
+}
+
+function parseRow(text: string, line: number): Row {
+  const [cells, quoted] = JSON.parse(text) as [string[], number[]];
+  return { line, cells, quoted };
 }
 
 /** Returns false if the patch already gives an enclosing field a value that cannot hold this one. */

@@ -6,12 +6,15 @@ import { printCopy } from "../stdout.ts";
 import { count } from "../terminal/quantity.ts";
 import { withSpinner } from "../terminal/spinner.ts";
 import { stdoutLines } from "../transfer/json-lines.ts";
+import { readClusterIds } from "./cluster-ids.ts";
+import type { ClusterIdOf } from "./cluster-ids.ts";
 import { csvLine } from "./csv-line.ts";
-import { headerOf, leavesOf, NAME_COLUMN } from "./fields.ts";
+import { headerOf, leavesOf, NAME_COLUMN, STAMP_COLUMN } from "./fields.ts";
 import { COLUMNS_MAX } from "./limits.ts";
 import { readPages } from "./read-pages.ts";
 import type { Pages, Selection } from "./read-pages.ts";
 import { Spool } from "./spool.ts";
+import { Stamp } from "./stamp.ts";
 
 const PRINTERS = { lines: printJsonLines, array: printJsonArray, csv: printCsv };
 
@@ -22,7 +25,7 @@ export async function exportRecords(
   format: keyof typeof PRINTERS,
 ): Promise<void> {
   const leftOut: string[] = [];
-  await PRINTERS[format](readPages(peer, selection, RECORDS_PAGE_MAX, leftOut));
+  await PRINTERS[format](readPages(peer, selection, RECORDS_PAGE_MAX, leftOut), peer);
   if (leftOut.length === 0) return;
   throw new YarrowError("YARROW_DOCUMENT_QUARANTINED", `the export lacks unreadable records: ${listNames(leftOut)}`, {
     hint: "`yarrow quarantine list` shows the causes.",
@@ -45,24 +48,19 @@ async function printJsonArray(pages: Pages): Promise<void> {
 }
 
 /** The rows wait in a spool, because the header needs the fields of all records. */
-async function printCsv(pages: Pages): Promise<void> {
+async function printCsv(pages: Pages, peer: ControlClient): Promise<void> {
   using spool = new Spool();
-  const headers = await withSpinner("reading records", spoolRows(pages, spool));
+  const headers = await withSpinner("reading records", spoolRows(pages, spool, await readClusterIds(peer)));
   // Without a byte order mark, Excel assumes a legacy code page.
-  await printCopy(`\uFEFF${csvLine(headers)}`);
+  await printCopy(`\uFEFF${csvLine([...headers, STAMP_COLUMN])}`);
   for (const { text } of spool) {
-    const cells = JSON.parse(text) as unknown[];
-    await printCopy(
-      csvLine(
-        headers.map((_, at) => cells[at]),
-        { marksText: true },
-      ),
-    );
+    const [cells, stamp] = JSON.parse(text) as [unknown[], string];
+    await printCopy(csvLine([...headers.map((_, at) => cells[at]), stamp], { marksText: true }));
   }
 }
 
-/** Returns the headers. */
-async function spoolRows(pages: Pages, spool: Spool): Promise<string[]> {
+/** Returns the headers, without that of the stamps. */
+async function spoolRows(pages: Pages, spool: Spool, clusterIdOf: ClusterIdOf): Promise<string[]> {
   const headers = [NAME_COLUMN];
   const columns = new Map<string, number>();
   for await (const page of pages) {
@@ -73,9 +71,10 @@ async function spoolRows(pages: Pages, spool: Spool): Promise<string[]> {
         if (!columns.has(key)) columns.set(key, headers.push(headerOf(path)) - 1);
         cells[columns.get(key)!] = leaf;
       }
-      if (headers.length > COLUMNS_MAX)
+      if (headers.length >= COLUMNS_MAX)
         throw usageError(`the records need more than ${count(COLUMNS_MAX, "column")}`, "Export them without --csv.");
-      spool.add({ name, line: 0, text: JSON.stringify(cells) });
+      const stamp = Stamp.of(name, value, clusterIdOf(name)).toString();
+      spool.add({ name, line: 0, text: JSON.stringify([cells, stamp]) });
     }
   }
   return headers;

@@ -6,6 +6,8 @@ export type Path = readonly string[];
 
 /** The column in which an export has the full name of each record. */
 export const NAME_COLUMN = "_name";
+/** The column in which an export has the `Stamp` of each record. */
+export const STAMP_COLUMN = "_yarrow";
 
 /**
  * The places where a spreadsheet could begin a formula: the start of a cell, and the start of what becomes a cell if
@@ -90,7 +92,7 @@ export function foldHeader(header: string): string {
 /** A path that dots cannot express, such as a key with a dot in it, is written as a JSON array. */
 export function headerOf(path: Path): string {
   const [dotted, exact] = [path.join("."), JSON.stringify(path)];
-  const isReserved = ["", NAME_COLUMN].includes(foldHeader(dotted));
+  const isReserved = ["", NAME_COLUMN, STAMP_COLUMN].includes(foldHeader(dotted));
   return !isReserved && JSON.stringify(pathOf(dotted)) === exact ? dotted : exact;
 }
 

@@ -2,29 +2,39 @@
  * Imports a file of records in three passes: it reads the file, compares it with the stored records, and writes the
  * differences. Every fault of the file shows in the first two, so a bad file writes nothing. A repeated import finds
  * no differences where an earlier one has written, so it needs no saved position.
+ *
+ * Of a row that was exported from the same record, only the edited cells count, and only if the record has not changed.
  */
 import { loadRecordChecks, RECORDS_BYTES_MAX, RECORDS_PAGE_MAX, spaceOf, YarrowError } from "@yarrow/core/command";
 import type { ControlClient } from "../control.ts";
 import type { ProgressBar } from "../terminal/progress-bar.ts";
 import { count, formatBytes } from "../terminal/quantity.ts";
+import { readClusterIds } from "./cluster-ids.ts";
+import type { ClusterIdOf } from "./cluster-ids.ts";
 import type { Fields } from "./fields.ts";
 import { BATCH_BYTES, SAMPLE_RECORDS } from "./limits.ts";
 import { readFile } from "./read-file.ts";
 import { Samples } from "./samples.ts";
-import { invalidLine } from "./source.ts";
+import { excerpt, invalidLine } from "./source.ts";
 import type { ReadOptions, Source } from "./source.ts";
 import { Spool } from "./spool.ts";
 import type { Spooled } from "./spool.ts";
+import type { Stamp } from "./stamp.ts";
 
 export interface ImportOptions extends ReadOptions {
   readonly dryRun?: true;
+  /** Ignores the stamps of an export. */
+  readonly all?: true;
 }
 
 export interface Imported {
   readonly records: number;
   /** Records that were created or changed. */
   changed: number;
+  /** Records that the peer has rejected, or that have changed since their edited row was exported. */
   failed: number;
+  /** Rows of an export that were not edited. */
+  skipped: number;
 }
 
 interface Job {
@@ -37,8 +47,8 @@ export async function importRecords(file: string, job: Job): Promise<Imported> {
   using rows = new Spool();
   using patches = new Spool();
   const source = await readFile(file, rows, job.options, job.bar);
-  await compare(source, rows, patches, job);
-  const result = { records: rows.size, changed: 0, failed: 0 };
+  const result = { records: rows.size, changed: 0, failed: 0, skipped: 0 };
+  await compare(source, rows, patches, result, job);
   if (job.options.dryRun) return { ...result, changed: patches.size };
   try {
     await write(patches, result, job);
@@ -49,31 +59,59 @@ export async function importRecords(file: string, job: Job): Promise<Imported> {
   }
 }
 
-async function compare(source: Source, rows: Spool, patches: Spool, { peer, options, bar }: Job): Promise<void> {
+async function compare(source: Source, rows: Spool, patches: Spool, result: Imported, job: Job): Promise<void> {
+  const { peer, options, bar } = job;
   const { checkValue } = await loadRecordChecks();
   const samples = new Samples(peer, source, options);
+  const stampOf = stampReader(source, job);
   let done = 0;
   for (const batch of batchesOf(rows)) {
     const prefix = prefixOf(batch, options);
-    for await (const [{ name, line, text }, stored] of withStored(peer, prefix, batch)) {
-      const toPatch = await samples.converterFor(name, prefix);
-      // A root that is an array is compared by index, so that its export changes nothing either.
-      const value = toPatch(text, line, { ...stored });
-      if (stored !== undefined && Object.keys(value).length === 0) continue;
-      checkValue(value, `line ${line} of ${options.place}`);
-      const record = JSON.stringify({ name, value });
-      if (Buffer.byteLength(`{"records":[${record}]}`) > RECORDS_BYTES_MAX)
-        throw invalidLine(options, line, `is larger than ${formatBytes(RECORDS_BYTES_MAX)}`, "Split the record.");
-      patches.add({ name, line, text: record });
+    for await (const [row, stored] of withStored(peer, prefix, batch)) {
+      const { name, line, text } = row;
+      const toChange = await samples.converterFor(name, prefix);
+      const stamp = await stampOf(row);
+      const change = toChange(text, line, stored, stamp);
+      if (change.kind === "unedited") result.skipped += 1;
+      else if (change.kind === "outdated") {
+        const what = stored === undefined ? "has been deleted or renamed" : "has changed";
+        options.note(
+          `line ${line} of ${options.place} is not imported: ${excerpt(name)} ${what} since the export; ` +
+            "repeat the edit in a new export",
+        );
+        result.failed += 1;
+      } else if (stored === undefined || Object.keys(change.patch).length > 0) {
+        checkValue(change.patch, `line ${line} of ${options.place}`);
+        // `exists` keeps a record deleted that goes between this comparison and the write.
+        const record = JSON.stringify({ name, value: change.patch, ...(stamp && { exists: true }) });
+        if (Buffer.byteLength(`{"records":[${record}]}`) > RECORDS_BYTES_MAX)
+          throw invalidLine(options, line, `is larger than ${formatBytes(RECORDS_BYTES_MAX)}`, "Split the record.");
+        patches.add({ name, line, text: record });
+      }
     }
     bar.at("checking records", (done += batch.length), rows.size);
   }
 }
 
+/** The returned function gives a row's stamp, if the row was exported from the record that it now goes to. */
+function stampReader(source: Source, { peer, options }: Job): (row: Spooled) => Promise<Stamp | undefined> {
+  let clusterIdOf: ClusterIdOf | undefined;
+  let isNoted = false;
+  return async ({ name, line, text }) => {
+    const stamp = options.all ? undefined : source.stampOf(text, line);
+    if (stamp === undefined) return undefined;
+    clusterIdOf ??= await readClusterIds(peer);
+    if (stamp.isFor(name, clusterIdOf(name))) return stamp;
+    if (!isNoted) options.note(`rows from another name or cluster are imported whole, such as line ${line}`);
+    isNoted = true;
+    return undefined;
+  };
+}
+
 async function write(patches: Spool, result: Imported, { peer, options, bar }: Job): Promise<void> {
   let done = 0;
   for (const batch of batchesOf(patches)) {
-    const records = batch.map(({ text }) => JSON.parse(text) as { name: string; value: Fields });
+    const records = batch.map(({ text }) => JSON.parse(text) as { name: string; value: Fields; exists?: true });
     const query = { prefix: prefixOf(batch, options), import: true };
     const { results } = await peer.ask("POST /records", { query, body: { records } });
     const failures = results.flatMap((each, at) =>

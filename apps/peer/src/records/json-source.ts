@@ -38,7 +38,12 @@ export function jsonSource(
   return {
     rows: rows(),
     needsSample: false,
-    converter: () => (text, _line, stored) => changesOf(unwrap(JSON.parse(text) as Fields, options).value, stored),
+    // A root that is an array is compared by index, so that its export changes nothing either.
+    converter: () => (text, _line, stored) => ({
+      kind: "patch",
+      patch: changesOf(unwrap(JSON.parse(text) as Fields, options).value, { ...stored }),
+    }),
+    stampOf: () => undefined,
   };
 }
 

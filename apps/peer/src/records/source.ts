@@ -2,6 +2,7 @@
 import { YarrowError } from "@yarrow/core/command";
 import type { Fields } from "./fields.ts";
 import { EXCERPT_CHARACTERS } from "./limits.ts";
+import type { Stamp } from "./stamp.ts";
 
 export interface ReadOptions {
   /** Names the file in messages. */
@@ -25,19 +26,30 @@ export interface SourceRow {
   readonly name: string | undefined;
   /** The value in the id column. */
   readonly id: string | undefined;
-  /** The row in a form that {@link ToPatch} understands. */
+  /** The row in a form that {@link ToChange} understands. */
   readonly text: string;
 }
 
-/** Returns the merge patch that a row makes to a stored record, without the fields that stay the same. */
-export type ToPatch = (text: string, line: number, stored: Fields) => Fields;
+/** What a row does to its record. */
+export type Change =
+  /** A merge patch without the fields that stay the same. */
+  | { readonly kind: "patch"; readonly patch: Fields }
+  /** The row is as it was exported. */
+  | { readonly kind: "unedited" }
+  /** The row was edited, but its record has changed or gone since the export. */
+  | { readonly kind: "outdated" };
+
+/** Without a stamp, the result is always a patch, to which every cell of the row contributes. */
+export type ToChange = (text: string, line: number, stored: Fields | undefined, stamp?: Stamp) => Change;
 
 export interface Source {
   readonly rows: AsyncIterable<SourceRow>;
   /** Whether `converter` uses its sample. */
   readonly needsSample: boolean;
   /** Call this after the last row, because a column's type depends on all of them. `sample` are stored records. */
-  converter(sample: readonly Fields[]): ToPatch;
+  converter(sample: readonly Fields[]): ToChange;
+  /** The stamp that an export gave a row. Errors: YARROW_CONTENT_INVALID if it is damaged. */
+  stampOf(text: string, line: number): Stamp | undefined;
 }
 
 export function invalidFile(message: string, hint: string): YarrowError {

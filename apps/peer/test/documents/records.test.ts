@@ -303,7 +303,7 @@ describe("import", () => {
     const second = await serve(bench, "interrupted", {});
     const stored = (await second.json("records", "export")).length;
     expect(await second.json(...words, "--dry-run")).toMatchObject({ changed: 1_200 - stored });
-    expect(await second.json(...words)).toEqual({ records: 1_200, changed: 1_200 - stored, failed: 0 });
+    expect(await second.json(...words)).toEqual({ records: 1_200, changed: 1_200 - stored, failed: 0, skipped: 0 });
     const records = await second.json("records", "export");
     expect(records.filter(({ name, value }) => name === `items/r${value.v}`)).toHaveLength(1_200);
   });
@@ -382,15 +382,18 @@ describe("export", () => {
     ];
     const values = [
       ...[...texts, null, 1.234, 1e21, true, [], [null], {}, { w: null }, { w: 1 }].map((v) => ({ v })),
-      { "a.b": 1, a: { b: 2 }, A: 3, " a": 4, "": 5, _name: 6, '["a"]': 7, sku: "other" },
+      { "a.b": 1, a: { b: 2 }, A: 3, " a": 4, "": 5, _name: 6, _yarrow: 8, '["a"]': 7, sku: "other" },
       ["a list"],
     ];
     for (const [at, value] of values.entries())
       await peer.write(`items/${at} e\u0301 `, value, { format: "json", root: "data" });
     const file = fileOf((await say(["records", "export", "--data", data, ...flags])).stdout);
     for (const options of [[], ["--into", "items/", "--id-column", "sku"]]) {
-      const outcome = await say(["records", "import", file, "--data", data, ...options]);
+      const outcome = await say(["records", "import", file, "--data", data, "--all", ...options]);
       expect(outcome).toMatchObject({ code: 0, stdout: `wrote 0 records, ${values.length} unchanged\n` });
     }
+    const skipped = flags.includes("--csv") ? values.length : 0;
+    const { stdout } = await say(["records", "import", file, "--data", data, "--json"]);
+    expect(JSON.parse(stdout)).toEqual({ records: values.length, changed: 0, failed: 0, skipped });
   });
 });
