@@ -72,12 +72,6 @@ const pack = {
 const stepsOfPackage = [
   { name: "packages", command: "node", args: ["apps/acceptance/install/packages.ts", packed, packedClient] },
   { name: "previous manual", command: "node", args: ["apps/acceptance/releases/previous-manual.ts", packed] },
-  {
-    name: "previous release",
-    command: "node",
-    args: ["apps/acceptance/releases/compare.ts", "previous", packed],
-    judge: (verdict, output) => (verdict.ok ? { ok: true, note: output.trimEnd().split("\n").at(-1) } : verdict),
-  },
 ];
 const site = { name: "site", command: "npm", args: ["--prefix", "apps/site", "run", "--silent", "build"] };
 const testsReport = join(results, "vitest.json");

@@ -26,7 +26,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-          # The differential test builds the previous release from the history.
+          # The tests with the previous release build it from the history.
           fetch-depth: 0
       - uses: mamba-org/setup-micromamba@v3
         if: matrix.part != 'checks'

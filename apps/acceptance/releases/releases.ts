@@ -22,8 +22,6 @@ export interface Installed extends Packed {
 /** The last release. Its peers, its clients and the examples of its manual must work with the working tree. */
 export const PREVIOUS = { version: "0.15.0", commit: "6e79d06e481ee1621925a4ad43f4ecdba82d7442" };
 
-export class MissingCommitError extends Error {}
-
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 const CACHE = join(process.env["XDG_CACHE_HOME"] ?? join(homedir(), ".cache"), "yarrow-ci", "releases");
 /** What the writers of stored data and the manual's examples import. Each release gets the version that this workspace has installed. */
@@ -64,11 +62,11 @@ export async function installRelease(packed: Packed, folder: string): Promise<In
   return { ...packed, version, project };
 }
 
-export async function findCommit(name: string): Promise<string> {
+async function findCommit(name: string): Promise<string> {
   try {
     return (await run(["git", "rev-parse", "--verify", "--end-of-options", `${name}^{commit}`], root)).trim();
   } catch (cause) {
-    throw new MissingCommitError(`this checkout does not have the commit ${name}`, { cause });
+    throw new Error(`this checkout does not have the commit ${name}; run git fetch --unshallow`, { cause });
   }
 }
 
