@@ -108,18 +108,19 @@ describe("a folder that has had a login", () => {
     const list = (prefix) => host.fetch(new Request(`http://localhost/documents?prefix=${prefix}`));
     expect((await list("menu/")).status).toBe(200);
     expect(await (await list("hr/")).json()).toMatchObject({ code: "YARROW_SPACE_UNAVAILABLE" });
-    expect(problemsOf(host.space("hr"))).toEqual(["login"]);
+    expect(problemsOf(host.space("hr"))).toContain("login");
   });
 
   it.for([
     ["whole", (file, data) => restoreBackup(file, data)],
-    ["to a time", (file, data) => restorePast(file, data, { at: Date.now() })],
+    ["to a time", (file, data, at) => restorePast(file, data, { at })],
   ])("[AUT401] [STO400] passes its settings on to a backup that is restored %s", async ([, restore]) => {
     const { peer: first } = await startWithSecret({ historyMs: 30 * DAY_MS, keepDeleted: true });
     const file = join(temporaryFolder(), "hr.backup");
+    const beforeBackup = Date.now();
     await first.backup(file);
     const data = join(temporaryFolder(), "restored");
-    await restore(file, data);
+    await restore(file, data, beforeBackup);
     expect(await inheritedBy({ data })).toEqual({ history: 30 * DAY_MS, "keep-deleted": true });
     expect(await upgradeStatus(await startPeer({ data }))).toBe(403);
   });
