@@ -187,6 +187,13 @@ export const PROBLEMS = {
     title: "Collections lack a record",
     remedy: "Replace the record with a smaller one, or delete it.",
   },
+  /** The peer has created a cluster in an empty folder, and devices have brought it the records of another. */
+  refill: {
+    message: "devices have refilled this peer from another cluster; check that it runs on the right data folder",
+    title: "Devices have refilled this peer from another cluster",
+    remedy:
+      "If it runs on the wrong data folder, move its documents with `yarrow export` and `yarrow import`. If the old folder is lost, delete the file `refilled` in the new one.",
+  },
   /** The database was damaged and has been repaired. */
   repair: {
     message: "the database was damaged and has been repaired; check the disk",

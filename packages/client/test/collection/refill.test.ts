@@ -1,4 +1,5 @@
 /** Devices that hold the last copy of their records, at a peer of another cluster. */
+import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { LONG } from "@yarrow/testing/rounds";
@@ -12,6 +13,7 @@ useIndexedDb();
 /** Each call creates a cluster of its own. */
 const startUnnamed = (options = {}) => startPeer({ authorize, cluster: undefined, query: false, ...options });
 const valuesAt = (peer, ...names) => Promise.all(names.map((name) => stored(peer, `pumps/${name}`)));
+const problemsAt = (peer) => peer.status().problems.map(({ part }) => part);
 
 /** Loads the page at a peer and closes it. Returns what it has shown. */
 async function visit(peer, offline) {
@@ -50,6 +52,37 @@ it("[COL25] a device keeps its records aside at a peer that has others, until on
   await loadPumps([empty], { offline });
   await expect.poll(() => valuesAt(empty, 1)).toEqual([{ seal: "ok" }]);
   expect(await valuesAt(used, 1)).toEqual([undefined]);
+  expect(problemsAt(used)).toEqual([]);
+});
+
+it("[COL125] a peer that was refilled from another cluster reports that until its operator accepts it", async () => {
+  const [lost, data, offline] = [await startUnnamed(), temporaryFolder(), crypto.randomUUID()];
+  await put(lost, "pumps/1", { seal: "ok" });
+  await visit(lost, offline);
+  const empty = await startUnnamed({ data });
+  expect(problemsAt(empty)).toEqual([]);
+  await loadPumps([empty], { offline });
+  await expect.poll(() => valuesAt(empty, 1)).toEqual([{ seal: "ok" }]);
+  const file = join(data, "refilled");
+  expect(empty.status().problems).toMatchObject([{ part: "refill", detail: expect.stringContaining(file) }]);
+  await empty.close();
+
+  const restarted = await startUnnamed({ data });
+  expect(problemsAt(restarted)).toEqual(["refill"]);
+  rmSync(file);
+  await expect.poll(() => problemsAt(restarted)).toEqual([]);
+  await restarted.close();
+  expect(problemsAt(await startUnnamed({ data }))).toEqual([]);
+});
+
+it("[COL125] a refill within a named cluster is no problem", async () => {
+  const [lost, offline] = [await startUnnamed({ cluster: "works" }), crypto.randomUUID()];
+  await put(lost, "pumps/1", { seal: "ok" });
+  await visit(lost, offline);
+  const empty = await startUnnamed({ cluster: "works" });
+  await loadPumps([empty], { offline });
+  await expect.poll(() => valuesAt(empty, 1)).toEqual([{ seal: "ok" }]);
+  expect(problemsAt(empty)).toEqual([]);
 });
 
 it(

@@ -10,6 +10,7 @@ import type { StaleEditsPort } from "../../sessions/hand-over.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import type { ConflictCounts } from "./conflict-counts.ts";
 import type { LargeCollections } from "./large-collections.ts";
+import type { RefillNotice } from "./refill-notice.ts";
 import type { ServedRecords } from "./served-records.ts";
 import type { UnreadableRecords } from "./unreadable-records.ts";
 
@@ -20,6 +21,7 @@ export interface CollectionParts {
   readonly tasks: TaskRunner;
   readonly counts: ConflictCounts;
   readonly large: LargeCollections;
+  readonly refillNotice: RefillNotice;
   readonly served: ServedRecords;
   readonly unreadable: UnreadableRecords;
   readonly reader: DocumentReader;

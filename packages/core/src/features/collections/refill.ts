@@ -11,6 +11,7 @@ import { listVisible } from "@yarrow/replica";
 import { clusterTag } from "../../store/metadata/cluster-tag.ts";
 import type { Refill } from "../../store/metadata/refill-mark.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
+import type { CollectionParts } from "./parts.ts";
 
 /** What a comparison tells the device. */
 export function refillOffer(store: SqliteStore, prefix: string): PullLine["refill"] {
@@ -19,13 +20,15 @@ export function refillOffer(store: SqliteStore, prefix: string): PullLine["refil
 }
 
 /** Whether the write is from another cluster whose content this one takes. The user must have the right to write it. */
-export function admitRefill(store: SqliteStore, prefix: string, { cluster }: Write): boolean {
+export function admitRefill({ store, refillNotice }: CollectionParts, prefix: string, { cluster }: Write): boolean {
   if (cluster?.length !== DIGEST_LENGTH || cluster === clusterTag(store)) return false;
   const clusterId = store.readClusterId();
   const refills = store.refills.read(clusterId);
   if (refills === undefined) return false;
   if (clustersOf(refills, prefix).includes(cluster)) return true;
   if (!isEmpty(store, prefix)) return false;
+  // The operator may have accepted a refill from this cluster already.
+  if (!refills.some(([, known]) => known === cluster)) refillNotice.raise();
   store.refills.write(clusterId!, [...refills, [prefix, cluster] as const].slice(-REFILLS_MAX));
   return true;
 }

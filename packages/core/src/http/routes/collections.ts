@@ -225,7 +225,7 @@ async function save(context: Context, one: Write): Promise<WriteResult> {
   context.enter(OTHER_OPERATIONS.edit, name);
   const by = actorOf(await demand(one.delete ? "manage" : "write", { name }), user);
   await collections.synced();
-  const isRefill = admitRefill(collections.store, context.query.prefix ?? "", one);
+  const isRefill = admitRefill(collections, context.query.prefix ?? "", one);
   await context.load?.(name, signal, true);
   const may = (right: "write" | "manage", other: string): Promise<typeof right | false> =>
     demand(right, { name: other }).then(
