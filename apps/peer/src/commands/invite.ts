@@ -71,13 +71,7 @@ async function invite(options: InviteOptions): Promise<ExitCode> {
   if (forMs < 1_000 || forMs > FOR_MS_MAX) throw usageError("--for must be between 1 second and 30 days");
   return withPeer(options, async (peer) => {
     const status = await replicaStatus(peer, options.space);
-    if (
-      status.members.known.some(({ publicKey, standing }) => publicKey === status.publicKey && standing === "expelled")
-    )
-      throw usageError(
-        "this peer was expelled and cannot admit others",
-        "Run the command on a member, with --data DIR or --url.",
-      );
+    assertJoinable(status);
     const space = options.space === UNLISTED ? undefined : options.space;
     const address = addressOf(status, options.address, space);
     const cluster = findOwner(status, options.ownerKey);
@@ -89,7 +83,9 @@ async function invite(options: InviteOptions): Promise<ExitCode> {
     const until = at + forMs;
     const isUntold = status.signInKeys?.length === 0;
     const signInKeys = isUntold ? [SIGN_IN_UNTOLD] : (status.signInKeys ?? []);
-    const invitation = owner.invite({ clusterId, host: status.publicKey, address, signInKeys, role, at, until });
+    const hasRules = status.hasRules === true;
+    const host = status.publicKey;
+    const invitation = owner.invite({ clusterId, host, address, signInKeys, hasRules, role, at, until });
     if (json) await printJson({ invitation, role, until: new Date(until).toISOString(), ownerKey: file });
     else await printLine(invitation);
     const usage = space === undefined ? "--join INVITATION" : `--spaces '${space}: { join: INVITATION }'`;
@@ -99,8 +95,33 @@ async function invite(options: InviteOptions): Promise<ExitCode> {
         "the invitation does not include this peer's authentication settings; start the new peer with the same --auth",
       );
     }
+    if (hasRules && role === "writer")
+      note("this peer has validation rules; start the new peer with the same --validate");
     return EXIT_CODES.good;
   });
+}
+
+/** Runs before anything is changed, because the first invitation cuts off every peer that is not a member. */
+function assertJoinable({ members, publicKey, url, apart }: StatusReport): void {
+  if (members.known.some((member) => member.publicKey === publicKey && member.standing === "expelled")) {
+    throw usageError(
+      "this peer was expelled and cannot admit others",
+      "Run the command on a member, with --data DIR or --url.",
+    );
+  }
+  if (apart) {
+    throw new YarrowError("YARROW_CONFIG_INVALID", "this peer is an isolated copy, which accepts no links", {
+      hint: "Run the command on a peer of the cluster, or end the isolation with `yarrow link resume`.",
+    });
+  }
+  if (url === null) {
+    const message = "this peer has no port of its own, and an invited peer cannot link through your HTTP server";
+    throw new YarrowError("YARROW_CONFIG_INVALID", message, {
+      hint:
+        'Create a key with `yarrow key --file peer.key`, and give createPeer the options listen: "0.0.0.0:4321" and key: "peer.key". ' +
+        "To link through your server instead, list the peers' keys in the option trust.",
+    });
+  }
 }
 
 /** Gives the cluster its owner. The currently linked peers become members, because they would otherwise be cut off. */

@@ -4,7 +4,8 @@ import type { WriteRules } from "@yarrow/core";
 import { YarrowError, messageOf } from "@yarrow/core/command";
 
 /** `createPeer` checks the rules themselves. Errors: YARROW_CONFIG_INVALID. */
-export async function loadRules(file: string): Promise<WriteRules> {
+export async function loadRules(file: string): Promise<WriteRules | "none"> {
+  if (file === "none") return file;
   try {
     const { default: rules } = (await import(pathToFileURL(file).href)) as { default?: unknown };
     // An empty file is a CommonJS module that exports `{}`, with which the peer would accept every write.

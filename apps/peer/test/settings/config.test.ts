@@ -129,6 +129,7 @@ describe("precedence", () => {
       host: owner.publicKey,
       address: "ws://a:1",
       signInKeys: [],
+      hasRules: false,
       role: "writer",
       at: 1,
       until: 2,

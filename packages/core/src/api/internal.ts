@@ -13,6 +13,8 @@ export interface InternalOptions extends PeerOptions {
   readonly earlyWorker?: boolean;
   /** Starts even if the admin address is unavailable, keeps retrying it, and reports it as a problem. */
   readonly serveRegardless?: boolean;
+  /** The program has no server of its own, so clients can reach the peer only at `listen`. */
+  readonly standalone?: boolean;
 }
 
 export interface InternalEvents extends PeerEvents {

@@ -203,9 +203,10 @@ export interface PeerOptions<Doc = Y.Doc> {
   /**
    * Rules that accept or refuse writes, by the prefix of the names that they cover. A refused write does not change the
    * document, and fails with YARROW_WRITE_REFUSED. Its content can still become a conflict that readers can list, as when
-   * another user's edit hides it. Give every writer of the cluster the same rules. Default: none.
+   * another user's edit hides it. Give every writer of the cluster the same rules. A new writer that is invited by a peer
+   * with rules needs either rules or "none". Default: no rules.
    */
-  readonly validate?: WriteRules | undefined;
+  readonly validate?: WriteRules | "none" | undefined;
   /**
    * Addresses or CIDR ranges of reverse proxies that terminate TLS, or "loopback" for a proxy on this machine. The
    * client address is then taken from `X-Forwarded-For`. Together with `authorize`, this allows listening on a

@@ -139,6 +139,8 @@ export interface PeerStatus {
    * keys alone. Undefined if authentication is off.
    */
   readonly signInKeys: readonly string[] | undefined;
+  /** Whether a rule of `validate` applies to these documents, which invitations pass on. */
+  readonly hasRules?: boolean | undefined;
   /**
    * Every listed space, by name; undefined without the `spaces` option. With it, `documents`, `sessions`, `store` and
    * `problems` cover the whole process. The other fields describe the documents outside spaces, if there are any.

@@ -29,7 +29,7 @@ const SHORTAGE_MS = 15 * 60_000;
 
 /** Errors: YARROW_CONFIG_INVALID. */
 export function checkRules(validate: unknown): RuleList {
-  if (validate === undefined) return [];
+  if (validate === undefined || validate === "none") return [];
   const invalid = (message: string): YarrowError =>
     new YarrowError("YARROW_CONFIG_INVALID", message, {
       hint: 'Pass an object such as { "orders/": (write) => … }. The prefix "" covers every document.',
@@ -46,6 +46,11 @@ export function checkRules(validate: unknown): RuleList {
       throw invalid(`the keys of validate are prefixes; remove the * from ${JSON.stringify(prefix)}`);
   }
   return rules;
+}
+
+/** Whether any rule can apply to a name that starts with `prefix`. */
+export function hasRulesUnder(list: RuleList, prefix: string): boolean {
+  return list.some(([other]) => prefix.startsWith(other) || other.startsWith(prefix));
 }
 
 export function createRules(list: RuleList, log: (line: LogLine) => void, clock: () => number): Rules | undefined {

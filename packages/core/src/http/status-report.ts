@@ -273,6 +273,7 @@ export const statusReport: z.ZodType<StatusReport> = z.object({
     })
     .nullable()
     .describe("Whether the linked peers have this peer's data. Null unless this process was demoted."),
+  hasRules: z.boolean().nullable().describe("Whether a rule of `--validate` applies to these documents."),
 });
 
 export function reportStatus(status: PeerStatus): StatusReport {

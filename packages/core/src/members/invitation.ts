@@ -5,6 +5,9 @@
  *
  *     token = "yarrow-" and in base64url: secret (16), owner's key (32), permission, words, checksum (4)
  *     words = the address, then the public keys that sign access tokens or `untold`, separated by spaces
+ *
+ * If the host has rules, a tab ends the address. Every reader trims the address, so one that does not know the mark can
+ * still join. It would take a further word for a key.
  */
 import { createHash, randomBytes } from "node:crypto";
 import type { KeyObject } from "node:crypto";
@@ -19,6 +22,7 @@ import { unlessInvalid } from "./statement.ts";
 export const SIGN_IN_UNTOLD = "untold";
 
 const TOKEN_PREFIX = "yarrow-";
+const RULES_MARK = "\t";
 const SECRET_BYTES = 16;
 const CHECKSUM_BYTES = 4;
 
@@ -30,18 +34,20 @@ export interface Invitation {
   readonly address: string;
   /** The public keys that sign the host's access tokens, so that a token works on every peer of the cluster. */
   readonly signInKeys: readonly string[];
+  /** Whether the host checks writes with `validate`. */
+  readonly hasRules: boolean;
   /** Creates the application that the new peer presents to the host. */
   readonly apply: (peerId: PeerId, publicKey: Uint8Array) => Uint8Array;
 }
 
-export function writeInvitation(
-  owner: KeyObject,
-  { address, signInKeys, ...permission }: Omit<Permission, "secretKey"> & Pick<Invitation, "address" | "signInKeys">,
-): string {
+type Contents = Omit<Permission, "secretKey"> & Pick<Invitation, "address" | "signInKeys" | "hasRules">;
+
+export function writeInvitation(owner: KeyObject, { address, signInKeys, hasRules, ...permission }: Contents): string {
   const secret = randomBytes(SECRET_BYTES);
   const secretKey = publicBytes(keyOfSecret(secret));
   const permitted = signPermission(owner, { ...permission, secretKey });
-  const body = Buffer.concat([secret, publicBytes(owner), permitted, Buffer.from([address, ...signInKeys].join(" "))]);
+  const words = [hasRules ? address + RULES_MARK : address, ...signInKeys];
+  const body = Buffer.concat([secret, publicBytes(owner), permitted, Buffer.from(words.join(" "))]);
   return TOKEN_PREFIX + Buffer.concat([body, checksumOf(body)]).toString("base64url");
 }
 
@@ -75,7 +81,7 @@ function readBody(bytes: Buffer): Invitation | undefined {
   if (permission === undefined || address === undefined) return undefined;
   const apply = (peerId: PeerId, publicKey: Uint8Array): Uint8Array =>
     signApplication(secret, permitted, { peerId, publicKey });
-  return { owner, permission, address, signInKeys, apply };
+  return { owner, permission, address, signInKeys, hasRules: first.endsWith(RULES_MARK), apply };
 }
 
 function keyOfSecret(secret: Uint8Array): KeyObject {

@@ -31,6 +31,8 @@ export interface OwnerInvites {
   readonly address: string;
   /** The public keys that sign the host's access tokens. */
   readonly signInKeys: readonly string[];
+  /** Whether the host checks writes with `validate`. */
+  readonly hasRules: boolean;
   readonly role: Role;
   readonly at: number;
   readonly until: number;

@@ -6,6 +6,7 @@ import type { SpaceList, SpaceOptions } from "../api/spaces.ts";
 import { hasReplica } from "../backup/restore-target.ts";
 import { withFields } from "../base/monitoring/log.ts";
 import { createDataFolder } from "../base/files/private-file.ts";
+import { hasRulesUnder } from "../engine/write-rules.ts";
 import {
   SPACES_LISTED_MAX,
   SPACES_MAX,
@@ -164,6 +165,7 @@ function inheritOptions(name: string, { options, clusterName }: Process): Checke
     cluster: clusterName === undefined ? undefined : clusterId,
     defaultCluster: clusterId,
     rootCluster: options.cluster,
+    hasRules: hasRulesUnder(options.validate, `${name}/`),
     join: join !== undefined && lastSegment(join.address) === name ? join : undefined,
     archive: archive && { ...archive, url: spaceArchiveUrl(archive.url, name) },
     backups: backups && { ...backups, folder: spaceFolder(backups.folder, name) },

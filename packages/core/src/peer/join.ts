@@ -21,9 +21,12 @@ export function followInvitation(options: CheckedOptions): CheckedOptions {
 /**
  * Starts presenting the invitation to other peers, unless this folder is already a member. Returns the role that the
  * cluster's owner granted, if any. Changes nothing if the invitation cannot succeed.
- * Errors: YARROW_CLUSTER_MISMATCH, YARROW_CREDENTIAL_REFUSED.
+ * Errors: YARROW_CLUSTER_MISMATCH, YARROW_CONFIG_INVALID, YARROW_CREDENTIAL_REFUSED.
  */
-export function joinCluster(members: Members, store: Store, { join, log }: CheckedOptions): Role | undefined {
+export function joinCluster(members: Members, store: Store, options: CheckedOptions): Role | undefined {
+  const { join, log } = options;
+  const isFirstStart = store.listBoots().length === 0;
+  if (isFirstStart) requireRules(options);
   if (join === undefined || !members.needs(join)) return members.roleHere;
   const { cluster, until, role } = join.permission;
   const stored = store.readClusterId();
@@ -40,9 +43,22 @@ export function joinCluster(members: Members, store: Store, { join, log }: Check
     const message = `the invitation expired at ${new Date(until).toISOString()}, according to this machine's clock`;
     const hint = "Run `yarrow invite` on a member to create a new one.";
     // A peer that has run before may have users, so it keeps serving.
-    if (store.listBoots().length === 0) throw new YarrowError("YARROW_CREDENTIAL_REFUSED", message, { hint });
+    if (isFirstStart) throw new YarrowError("YARROW_CREDENTIAL_REFUSED", message, { hint });
     log({ level: "error", message, fields: { hint } });
   }
   members.join(join, store.readPeerId());
   return role;
+}
+
+/** Peers do not check what they receive from each other, so one writer without rules undoes those of all others. */
+function requireRules({ join, role, hasRules, waivesRules }: CheckedOptions): void {
+  if (join?.hasRules !== true || hasRules || waivesRules) return;
+  if (join.permission.role === "follower" || role === "follower") return;
+  throw new YarrowError(
+    "YARROW_CONFIG_INVALID",
+    "the inviting peer has validation rules, but this writer has none for its documents and would accept any write",
+    {
+      hint: 'Start this peer with the same --validate (option validate). If it needs no rules, pass --validate none (validate: "none").',
+    },
+  );
 }

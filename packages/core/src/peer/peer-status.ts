@@ -85,6 +85,7 @@ function describe(running: PeerContext, status: ReplicaStatus): PeerStatus {
     members: services.members.status,
     addresses: parts.addresses,
     signInKeys: options.authorize && signInKeysOf(options.authorize),
+    hasRules: options.hasRules,
   };
 }
 

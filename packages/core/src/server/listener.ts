@@ -296,5 +296,5 @@ function keepAliveForProxy({ socket }: IncomingMessage, response: ServerResponse
 const HIDDEN =
   "the listen host name resolves to a loopback address, which other machines cannot reach; use this machine's IP address or 0.0.0.0";
 const PEERS_ONLY =
-  "this port serves only other peers and health checks, because clients are not authenticated; to serve clients, add --auth and --tls-cert (options authorize, tls)";
+  "this port serves only other peers and health checks, because clients need authentication and TLS; to serve clients, use --auth with --tls-cert or --behind-proxy (options authorize, tls, behindProxy)";
 const TLS_REQUIRED = "this address requires TLS; use https:// or wss://";

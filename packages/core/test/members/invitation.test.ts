@@ -53,7 +53,16 @@ function invite(owner: TestOwner, host: Site, role: Role = "writer", at = NOW): 
   const { cluster } = owner;
   const address = "ws://site-a:4321";
   const until = at + HOUR;
-  return writeInvitation(owner.key, { cluster, host: host.publicKey, role, at, until, address, signInKeys: [] });
+  return writeInvitation(owner.key, {
+    cluster,
+    host: host.publicKey,
+    role,
+    at,
+    until,
+    address,
+    signInKeys: [],
+    hasRules: false,
+  });
 }
 
 function read(token: string): Invitation {
@@ -78,6 +87,21 @@ describe("the token of an invitation", () => {
       expect(read(mailed)).toMatchObject({ permission: { role: "writer", at: NOW, until: NOW + HOUR } });
     }
   });
+
+  it.each([true, false])(
+    "[HND71] says whether the host has rules (%s), and has no further word for that",
+    (hasRules) => {
+      const { owner, host } = arrange();
+      const told = { address: "ws://site-a:4321/shop", signInKeys: ["es256:one"], hasRules };
+      const permission = { cluster: owner.cluster, host: host.publicKey, role: "writer", at: NOW, until: NOW } as const;
+      const token = writeInvitation(owner.key, { ...permission, ...told });
+      expect(read(token)).toMatchObject(told);
+      // A reader that does not know the mark trims the address, and takes every other word for a key.
+      const body = Buffer.from(token.slice("yarrow-".length), "base64url").subarray(0, -4).toString("latin1");
+      const [address = "", ...keys] = body.slice(body.lastIndexOf("ws://")).split(" ");
+      expect([address.trim(), keys]).toEqual([told.address, told.signInKeys]);
+    },
+  );
 
   it("[HND30] that is cut short or changed is refused without a word of it", () => {
     const { owner, host } = arrange();

@@ -27,6 +27,7 @@ async function startHost() {
     host: publicKey,
     address: host.url,
     signInKeys: [],
+    hasRules: false,
     role: "writer",
     at,
     until: at + 3_600_000,

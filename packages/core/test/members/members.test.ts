@@ -44,7 +44,16 @@ class Cluster {
     const { clusterId, at } = this.#now();
     const { publicKey, url = "" } = host.status();
     const until = at + forMs;
-    return this.#owner.invite({ clusterId, host: publicKey, address: url, signInKeys, role, at, until });
+    return this.#owner.invite({
+      clusterId,
+      host: publicKey,
+      address: url,
+      signInKeys,
+      hasRules: false,
+      role,
+      at,
+      until,
+    });
   }
 
   /** The same peer with an owner who is none. */

@@ -32,6 +32,7 @@ export class TestOwner {
       used: new Map(),
       application: undefined,
       signInKeys: [],
+      hasRules: false,
     });
   }
 }
