@@ -13,10 +13,14 @@ import manifest from "./package.json" with { type: "json" };
 const sources = join(import.meta.dirname, "src");
 const libraries = Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies });
 const entryPoints = ["index", ...Object.keys(manifest.typesVersions["*"])];
-/** These must import no state from the rest of the client, because a bundle would have a second copy of it. */
+const textOf = (path: string): string => readFileSync(join(sources, path), "utf8");
 const borrowers = readdirSync(sources, { recursive: true, encoding: "utf8" })
-  .filter((path) => path.endsWith(".ts") && readFileSync(join(sources, path), "utf8").includes('from "@yarrow/'))
+  .filter((path) => path.endsWith(".ts") && textOf(path).includes('from "@yarrow/'))
   .map((path) => path.slice(0, -".ts".length).replaceAll(sep, "/"));
+// Tests run on the sources, and would not notice that a bundle has a second copy of a module and its state.
+const entangled = borrowers.find((name) => textOf(`${name}.ts`).includes('from ".'));
+if (entangled !== undefined)
+  throw new Error(`src/${entangled}.ts imports another package, so it must import no other module of the client`);
 
 export default defineConfig(({ mode }) => {
   const [names, extension] = mode === "cjs" ? [entryPoints, "cjs"] : [borrowers, "js"];

@@ -1,6 +1,6 @@
 /** Turns merge patches into the content of an edit. */
 import * as Y from "yjs";
-import { writtenIncarnation } from "@yarrow/protocol/incarnation";
+import { writtenIncarnation } from "../../wire/incarnation.ts";
 import { clientError } from "../../base/store.ts";
 import { fieldOf, isJsonObject, isSameJson } from "../json.ts";
 import type { JsonObject } from "../json.ts";

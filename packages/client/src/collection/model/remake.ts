@@ -16,7 +16,7 @@
  * 3. An early patch is applied once. The store may still have it after a peer has saved it, as when the page is killed,
  *    and it would then replace later values. So it leaves a receipt in the record: a key that is set and removed.
  */
-import { lastDeletion, writtenIncarnation } from "@yarrow/protocol/incarnation";
+import { lastDeletion, writtenIncarnation } from "../../wire/incarnation.ts";
 import { digest } from "lib0/hash/sha256";
 import { encodeUtf8 } from "lib0/string";
 import * as Y from "yjs";

@@ -3,7 +3,7 @@
  * Rows are stored and sent to other tabs as they are. A stored one may lack any optional field.
  */
 import * as Y from "yjs";
-import { deletionOf, writtenIncarnation } from "@yarrow/protocol/incarnation";
+import { deletionOf, writtenIncarnation } from "../../wire/incarnation.ts";
 import { ROW_PARTS_MAX } from "../../wire/collection-limits.ts";
 import { DIGEST_LENGTH } from "../../wire/collection-protocol.ts";
 import { covers } from "../updates.ts";
