@@ -35,7 +35,7 @@ export const PROBLEMS = {
     message: "token authentication is impaired",
     title: "Token authentication is impaired",
     remedy:
-      "Check the URL of the identity provider or the application, the network and the issuer file, or pass `--tls-ca`.",
+      "Check the `authorize` hook, the URL of the identity provider or the application, the network and the issuer file, or pass `--tls-ca`.",
   },
   /** The author records of a document cannot be written. */
   authors: {

@@ -210,7 +210,7 @@ describe.each(LAYOUTS)("two daemons $layout", ({ hasSpaces }) => {
   });
 
   test("[APP6] with history: false in the grant, no route returns a deleted word", async () => {
-    wiki.users.set("guest", asJson({ user: "guest", access: "manage", history: false }));
+    wiki.users.set("guest", asJson({ user: "guest", access: "manage", history: false, prefix: "" }));
     expect(await routesThatReveal(a, "backend", "guest")).toEqual([]);
   });
 

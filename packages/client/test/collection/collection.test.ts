@@ -348,7 +348,10 @@ describe("renames and deletions while the device is offline", () => {
 
   it("[COL6] a deletion follows a rename, and is refused without the right to the new name", LONG, async () => {
     const peer = await startPeer({
-      authorize: ({ name }) => ({ user: "ann", access: name === "pumps/locked" ? "write" : "manage" }),
+      authorize: ({ name, prefix }) => ({
+        user: "ann",
+        access: (name ?? prefix) === "pumps/locked" ? "write" : "manage",
+      }),
     });
     for (const name of ["pumps/1", "pumps/2"]) await put(peer, name, { checks: { seal: "ok" } });
     const { pumps, reconnect } = await goOffline(peer);
@@ -461,7 +464,7 @@ describe("access", () => {
   it("[COL8] keeps and reports a refused write until it is discarded, and saves the others", async () => {
     const locked = "pumps/locked";
     const peer = await startPeer({
-      authorize: ({ name }) => ({ user: "ann", access: name === locked ? "read" : "write" }),
+      authorize: ({ name, prefix }) => ({ user: "ann", access: (name ?? prefix) === locked ? "read" : "write" }),
     });
     await put(peer, "pumps/kept", { a: 1 });
     const { pumps } = await loadPumps([peer]);

@@ -49,7 +49,10 @@ it("[COL22] sends the edits of a closed collection without loading it, and store
 
 it("[COL22] finds a prefix for the edits that 0.4.0 has stored, and sends them behind refused ones", async () => {
   const peer = await startPeer({
-    authorize: ({ name }) => ({ user: "ann", access: name?.startsWith("locked") ? "read" : "write" }),
+    authorize: ({ name, prefix }) => ({
+      user: "ann",
+      access: (name ?? prefix)?.startsWith("locked") ? "read" : "write",
+    }),
   });
   const offline = crypto.randomUUID();
   const locked = Array.from({ length: OUTBOX_PREFIXES_MAX }, (_, index) => `locked/${index}`);

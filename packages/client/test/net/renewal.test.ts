@@ -246,7 +246,7 @@ describe("requests with an expired token", () => {
 
   it("[WEB231] wait if it expires between the start of a request and one of its writes", async () => {
     let issued = 0;
-    const isExpired = ({ name }) => name !== undefined && issued === 1;
+    const isExpired = ({ prefix }) => prefix === undefined && issued === 1;
     const peer = await startPeer({
       authorize: (asked) => ({ user: "ann", access: "write", until: isExpired(asked) ? 1 : Infinity }),
     });

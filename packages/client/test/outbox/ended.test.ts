@@ -15,7 +15,7 @@ import { Wire, startClient, textOf } from "../clients.ts";
 
 useIndexedDb();
 
-const authorize = ({ name }) => !name?.includes("secret") && { user: "ann", access: "manage" };
+const authorize = ({ name, prefix }) => !(name ?? prefix)?.includes("secret") && { user: "ann", access: "manage" };
 const visitor =
   (offline = randomUUID()) =>
   (peer) =>

@@ -90,7 +90,11 @@ export class Sites {
       query: false,
       durability: "normal",
       yjs: Y,
-      authorize: ({ token: user, name }) => ({ user, access: this.mayWrite(user, name) ? "manage" : "read" }),
+      authorize: ({ token: user, name, prefix }) => {
+        // Each write under a prefix is authorized by its name.
+        const isMany = prefix !== undefined || name === undefined;
+        return { user, access: isMany || this.mayWrite(user, name) ? "manage" : "read" };
+      },
       validate: { "jobs/": (write) => this.#judge(write) },
       // A peer that is closing logs the requests that it cuts off as errors.
       log: (line) => peer === this.peers[site] && this.#log(line),

@@ -19,7 +19,8 @@ export interface AuthorizeQuestion {
   /**
    * Set, while `name` is undefined, if the request lists, follows or searches only the names that start with this text.
    * Grant it only if the user may read every such document, because results are not checked one by one. If neither
-   * field is set, the request is about all documents.
+   * field is set, the request is about all documents. A hook that reads `name` and never reads `prefix` grants neither
+   * kind of request.
    */
   readonly prefix?: string | undefined;
   /**

@@ -63,6 +63,8 @@ export class AuthHost {
   readonly limitsItself: boolean;
   readonly #attached = new Map<AuthService, (() => void) | undefined>();
   readonly #health = new HookHealth(() => this.updateProblems());
+  /** Apart from `#health`, because the answers about single documents would end this problem at once. */
+  readonly #prefixHealth = new HookHealth(() => this.updateProblems());
   #nextUndatedWarningMs = 0;
   #isClosed = false;
 
@@ -116,9 +118,18 @@ export class AuthHost {
     this.#health.answered();
   }
 
+  /** Reports a grant that did not count for its prefix, until {@link prefixGranted} or for some minutes. */
+  prefixRefused(detail: string): void {
+    if (!this.#isClosed) this.#prefixHealth.failed(detail);
+  }
+
+  prefixGranted(): void {
+    this.#prefixHealth.answered();
+  }
+
   updateProblems(): void {
     const details = [...this.#attached.keys()].flatMap((service) => service.problems ?? []);
-    if (this.#health.problem !== undefined) details.push(this.#health.problem);
+    for (const { problem } of [this.#health, this.#prefixHealth]) if (problem !== undefined) details.push(problem);
     if (details.length === 0) this.parts.problems.end("auth");
     else this.parts.problems.report("auth", details.join("; "));
   }
@@ -126,6 +137,7 @@ export class AuthHost {
   close(): void {
     this.#isClosed = true;
     this.#health.close();
+    this.#prefixHealth.close();
     for (const detach of this.#attached.values()) detach?.();
     this.#attached.clear();
   }

@@ -19,7 +19,7 @@ const TEXT = { "content-type": "text/plain" };
 async function start(options = {}) {
   const grants = { ann: { prefix: "team/", access: "manage" }, root: { prefix: "", access: "manage" } };
   const asked = [];
-  const authorize = async ({ name = "", token }) => {
+  const authorize = async ({ prefix = "", name = prefix, token }) => {
     const grant = grants[token];
     await grant?.slow;
     asked.push(token);

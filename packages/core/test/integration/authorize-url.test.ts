@@ -8,7 +8,7 @@ import { defaultAuthorities } from "../../src/base/network/trusted-authorities.t
 import { startPeer, until } from "../peers.ts";
 import { caller, openTab, startApplication, statusOf, syncedTab } from "./application.ts";
 
-const grant = ({ token, cookie }) => ({ user: token ?? cookie, access: "write" });
+const grant = ({ token, cookie, prefix }) => ({ user: token ?? cookie, access: "write", prefix });
 
 async function start(answer = grant, { graceMs, ...options } = {}) {
   const application = await startApplication(answer);

@@ -108,7 +108,7 @@ describe("a peer with a rule", () => {
   });
 
   it("[RULE1] uses the access to each name, and not that to the source or the prefix", async () => {
-    const authorize = ({ name }) => ({ user: "ann", access: name === NAME ? "write" : "manage" });
+    const authorize = ({ name, prefix }) => ({ user: "ann", access: (name ?? prefix) === NAME ? "write" : "manage" });
     const { peer, http } = await startShop(noWine, { authorize });
     await peer.write("draft", { item: "wine" }, PATCH);
     for (const verb of ["copy", "rename"])

@@ -16,9 +16,9 @@ const dataOf = async (peer, name = "a") => (await peer.read(name, { format: "jso
 const valuesOf = async (peer) => (await peer.conflicts()).map(({ value }) => JSON.stringify(value)).sort();
 const shared = (fields) => (doc) => applySharedPatch(doc, fields, { name: "a", incarnation: 1 });
 const plain = (key, value) => (doc) => doc.getMap("data").set(key, value);
-const authorize = ({ token, name }) => ({
+const authorize = ({ token, name, prefix }) => ({
   user: token,
-  access: name === "locked" ? "read" : "write",
+  access: (name ?? prefix) === "locked" ? "read" : "write",
   history: token === "boss",
 });
 

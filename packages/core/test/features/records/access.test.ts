@@ -46,9 +46,9 @@ it("[BLK6] a tenant gets the same responses whether or not other tenants have re
 });
 
 it("[BLK6] the hook decides about each name, and its refusals do not lock the caller out", async () => {
-  const authorize = ({ name }) => {
+  const authorize = ({ name, prefix }) => {
     if (name === "fails") throw new Error("the database is down");
-    return name?.startsWith("no/") ? undefined : { user: "ann", access: name === "own" ? "write" : "read" };
+    return (name ?? prefix)?.startsWith("no/") ? undefined : { user: "ann", access: name === "own" ? "write" : "read" };
   };
   const loaded = [];
   const peer = await startPeer({ authorize, load: ({ name }) => loaded.push(name) && "empty" });

@@ -23,7 +23,7 @@ it("[BLK10] deletions and patches of one name apply in order, and a deletion has
 
 it("[BLK10] a deletion needs the right to manage, takes no value, and loads nothing", async () => {
   const loaded = [];
-  const authorize = ({ name }) => ({ user: "ann", access: name === "0000" ? "write" : "manage" });
+  const authorize = ({ name, prefix }) => ({ user: "ann", access: (name ?? prefix) === "0000" ? "write" : "manage" });
   const peer = await startPeer({ authorize, load: ({ name }) => loaded.push(name) && "empty" });
   await peer.writeRecords(numbered("", 4));
   loaded.length = 0;
