@@ -16,7 +16,7 @@ import type { Block } from "./help.ts";
 interface TokenOptions {
   readonly write?: true;
   readonly manage?: true;
-  readonly history: boolean;
+  readonly history?: boolean;
   readonly presence: boolean;
   readonly for: number;
   readonly user: string;
@@ -33,7 +33,8 @@ export function defineToken(command: Command, end: (code: ExitCode) => void): vo
     .argument("[names...]", "document names, or prefixes followed by *")
     .option("--write", "also allow writing")
     .option("--manage", "also allow writing, deleting and reverting")
-    .option("--no-history", "forbid reading deleted text: earlier states, versions and past updates")
+    .option("--history", "let a read-only token see deleted text: earlier states, versions and past updates")
+    .option("--no-history", "hide deleted text from a token that may write")
     .option("--no-presence", "hide cursors and names (awareness) in both directions")
     .addOption(
       new Option("--for <duration>", "expire after this long").argParser(durationArgument).default(HOUR_MS, "1h"),

@@ -17,6 +17,7 @@ const conditions = z.record(
   z.union([scalar, z.array(scalar)], "must be a value or a list of values; put large numbers in quotes"),
 );
 const documents = z.record(z.string(), z.enum(["read", "write", "manage"]));
+const history = z.literal(true, "can only be true").optional();
 
 const issuer = z.strictObject({
   issuer: z.string().optional(),
@@ -28,7 +29,8 @@ const issuer = z.strictObject({
   algorithms: z.array(z.string()).optional(),
   require: conditions.optional(),
   documents: documents.optional(),
-  rules: z.array(z.strictObject({ when: conditions, documents })).optional(),
+  history,
+  rules: z.array(z.strictObject({ when: conditions, documents, history })).optional(),
   paths: z.array(z.string()).optional(),
   user: z.string().optional(),
 });

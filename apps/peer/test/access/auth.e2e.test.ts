@@ -43,6 +43,18 @@ test("[CLI51] inspecting a token shows its claims and why it would be rejected",
   expect((await say(["token", "--key", keyFile])).stderr).toContain("no documents given");
 });
 
+test("[APP6] a token has the claim history only if a flag sets it", async () => {
+  const claimOf = async (...flags: string[]): Promise<unknown> => {
+    const [, claims = ""] = (await token("notes/*", ...flags)).split(".");
+    return (JSON.parse(Buffer.from(claims, "base64url").toString()) as { history?: unknown }).history;
+  };
+  expect([await claimOf(), await claimOf("--history"), await claimOf("--no-history")]).toEqual([
+    undefined,
+    true,
+    false,
+  ]);
+});
+
 test("[CLI52] a peer with --auth admits only clients with a token, and only with the token's rights", async () => {
   const data = join(bench.folder, "a");
   const peer = await bench.start(["serve", "--data", data, "--listen", "127.0.0.1:0", "--auth", publicKey]);

@@ -38,7 +38,8 @@ export async function startWiki() {
     return reply(204);
   };
   const answerFor = ({ type, data }, site) => {
-    if (type === "authorize") return wiki.users.get(data.token) ?? asJson({ user: data.token, access: "manage", prefix: "" });
+    if (type === "authorize")
+      return wiki.users.get(data.token) ?? asJson({ user: data.token, access: "manage", prefix: "" });
     if (type !== "document.load") return store(data, site);
     return wiki.pages.get(data.name) ?? reply(204);
   };

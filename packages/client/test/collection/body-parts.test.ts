@@ -110,7 +110,9 @@ describe("a peer", () => {
 
   it("[COL351] applies nothing for another user or after the grant's end, and keeps the body for a new token", async () => {
     const ending = (asked) =>
-      asked.token === "ending" ? { user: "ann", access: "write", until: asked.prefix ? Infinity : 1 } : authorize(asked);
+      asked.token === "ending"
+        ? { user: "ann", access: "write", until: asked.prefix ? Infinity : 1 }
+        : authorize(asked);
     const { peer, finish } = await start({ authorize: ending });
     expect([await finish("ben"), await finish(""), await finish("ending")]).toEqual([410, 401, 401]);
     expect(await stored(peer, "pumps/1")).toBeUndefined();

@@ -19,7 +19,8 @@ const listed = ({ state }) =>
   state.items.map(({ kind, name, error }) => `${kind} ${name} ${error?.code ?? ""}`.trim()).toSorted();
 
 async function startDevice() {
-  const authorize = ({ name, prefix }) => (name ?? prefix) !== "secret" && { user: "ann", access: name === "rules" ? "read" : "manage" };
+  const authorize = ({ name, prefix }) =>
+    (name ?? prefix) !== "secret" && { user: "ann", access: name === "rules" ? "read" : "manage" };
   const peer = await startPeer({ authorize });
   const wire = await Wire.to(peer);
   const offline = randomUUID();

@@ -39,7 +39,10 @@ export interface AuthorizeGrant {
    * shortly before, to learn whether that needs a new token. Default: never.
    */
   readonly until?: number | Date | undefined;
-  /** False hides deleted text: the user cannot read earlier states, versions or past updates. Default true. */
+  /**
+   * Whether the user may see deleted text: earlier states, versions, past updates and other users' conflicts. Default:
+   * false for `read`, and true for the other levels and on a peer with `keepDeleted`.
+   */
   readonly history?: boolean | undefined;
   /** False hides awareness in both directions: the user sees no cursors or names, and shows none. Default true. */
   readonly presence?: boolean | undefined;

@@ -15,6 +15,8 @@ export interface ClaimRule {
   readonly when: ClaimConditions;
   /** What those tokens may do, in the same form as the issuer's `documents`. */
   readonly documents: Readonly<Record<string, string>>;
+  /** Lets those tokens read the history of these documents at the level `read` too. */
+  readonly history?: true;
 }
 
 export interface ClaimOptions {
@@ -29,6 +31,8 @@ export interface ClaimOptions {
    * `documents` and `rules`, the token's own `docs` claim decides.
    */
   readonly documents?: Readonly<Record<string, string>>;
+  /** Lets all tokens read the history at the level `read` too. A token's own claim `history: false` still hides it. */
+  readonly history?: true;
   /** Additional rights for tokens with certain roles, groups or scopes. */
   readonly rules?: readonly ClaimRule[];
   /** The claims whose values may be group paths such as `/sales/emea`. Default `["groups"]`. */
@@ -39,6 +43,7 @@ interface Right {
   readonly when: ClaimConditions;
   readonly template: NameTemplate;
   readonly access: Access;
+  readonly hasHistory: boolean;
 }
 
 /** Where providers name the OAuth client: OpenID Connect, RFC 9068 and Cognito, Entra v1, Okta. The first present counts. */
@@ -57,14 +62,19 @@ export class ClaimPolicy {
     this.#options = options;
     if (rules?.some(({ when }) => Object.keys(when ?? {}).length === 0))
       throw fail("every rule needs a condition under `when`");
+    // False would seem to hide the history from writers.
+    const histories: readonly unknown[] = [options, ...(rules ?? [])].map(({ history }) => history);
+    if (histories.some((history) => history !== undefined && history !== true))
+      throw fail("history can only be true; to hide the history from a writer, add history: false to their token");
     if (documents === undefined && rules === undefined) return;
-    this.#rights = [{ when: {}, documents }, ...(rules ?? [])].flatMap((rule) =>
+    const forAll: ClaimRule = { when: {}, documents: documents ?? {} };
+    this.#rights = [forAll, ...(rules ?? [])].flatMap((rule) =>
       Object.entries(rule.documents ?? {}).map(([text, level]) => {
         const access = LEVELS.find((known) => known === level);
         const problem = templateProblem(text);
         if (problem !== undefined) throw fail(`"${text}": ${problem}`);
         if (access === undefined) throw fail(`"${text}": the level must be one of ${LEVELS.join(", ")}`);
-        return { when: rule.when, template: new NameTemplate(text, paths), access };
+        return { when: rule.when, template: new NameTemplate(text, paths), access, hasHistory: rule.history === true };
       }),
     );
   }
@@ -88,6 +98,13 @@ export class ClaimPolicy {
     if (this.#rights === undefined) return accessTo(claims["docs"], name);
     const granted = this.#rightsOf(claims).filter(({ template }) => template.covers(name, claims));
     return LEVELS.findLast((level) => granted.some(({ access }) => access === level));
+  }
+
+  /** Whether the issuer's settings give the token the history of a document, or of all if `name` is undefined. */
+  grantsHistory(name: string | undefined, claims: JWTPayload): boolean {
+    if (this.#options.history === true) return true;
+    const rights = this.#rights?.filter(({ hasHistory }) => hasHistory) ?? [];
+    return rights.some(({ when, template }) => firstUnmet(when, claims) === undefined && template.covers(name, claims));
   }
 
   /** The claims that could grant access but have no usable value in this token. */

@@ -10,7 +10,7 @@ export interface TokenRequest {
   readonly user: string;
   readonly documents: Readonly<Record<string, Access>>;
   readonly forMs: number;
-  /** False adds the claim `history: false`. */
+  /** The claim `history`. Without it, only a token that may write has the history. */
   readonly history?: boolean | undefined;
   /** False adds the claim `presence: false`. */
   readonly presence?: boolean | undefined;
@@ -31,7 +31,7 @@ export async function signToken({
   const now = Math.floor(Date.now() / 1_000);
   return new SignJWT({
     docs: documents,
-    ...(history === false && { history }),
+    ...(history !== undefined && { history }),
     ...(presence === false && { presence }),
   })
     .setProtectedHeader({ alg: "ES256" })

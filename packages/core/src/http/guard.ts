@@ -78,11 +78,11 @@ export interface Guard {
   corsHeaders?(request: HttpRequest): Readonly<Record<string, string>>;
 }
 
-/** The error for a caller whose grant has `history: false`. */
+/** The error for a caller whose grant lacks the right to history. */
 export function refuseHistory(): HttpError {
-  return new HttpError(403, "not allowed: this request can reveal deleted text, and needs the right to history", {
-    "www-authenticate": 'Bearer error="insufficient_scope"',
-  });
+  const message =
+    "not allowed: this request can reveal deleted text, and needs the right to history (history: true in the token or the grant)";
+  return new HttpError(403, message, { "www-authenticate": 'Bearer error="insufficient_scope"' });
 }
 
 export class RequestAccess {

@@ -3,6 +3,7 @@ import type { Counters } from "../base/monitoring/counters.ts";
 import type { Authorize, UserLimitOptions } from "../api/auth.ts";
 import type { LogLine } from "../base/monitoring/log.ts";
 import { Authorizer } from "../auth/authorize.ts";
+import type { AuthorizerOptions } from "../auth/authorize.ts";
 import { Grants } from "./grants.ts";
 import type { GrantedSessions } from "./session-grant.ts";
 import { FailedAttempts } from "../auth/failed-attempts.ts";
@@ -20,7 +21,6 @@ interface AuthenticationOptions {
   readonly authorize: Authorize | undefined;
   readonly userLimits: UserLimitOptions;
   readonly allowOrigins?: readonly string[] | undefined;
-  readonly config?: { readonly keepDeleted?: number };
   readonly load?: unknown;
   readonly log: (line: LogLine) => void;
 }
@@ -30,15 +30,15 @@ interface AuthenticationParts {
   readonly counters: Counters;
   /** Whether a document with this name has ever existed. */
   readonly isKnown: (name: string) => boolean;
+  readonly keepsDeleted: NonNullable<AuthorizerOptions["keepsDeleted"]>;
 }
 
 /** Returns undefined if the peer has no `authorize` function. */
 export function createAuthentication(
-  { authorize, log, userLimits, allowOrigins, config, load }: AuthenticationOptions,
-  { sessions, counters, isKnown }: AuthenticationParts,
+  { authorize, log, userLimits, allowOrigins, load }: AuthenticationOptions,
+  { sessions, counters, isKnown, keepsDeleted }: AuthenticationParts,
 ): Authentication | undefined {
   if (authorize === undefined) return undefined;
-  const keepsDeleted = (config?.keepDeleted ?? 0) > 0;
   const authorizer = new Authorizer({ authorize, log, allowOrigins, counters, keepsDeleted });
   const users = new UserLimits(userLimits, { isKnown, counters, storesEveryDeletion: load !== undefined });
   const attempts = new FailedAttempts(counters, log);

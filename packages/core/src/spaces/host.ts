@@ -15,6 +15,7 @@ import type { InternalEvents, InternalPeer } from "../api/internal.ts";
 import type { PeerEvents } from "../api/peer.ts";
 import type { SpaceList } from "../api/spaces.ts";
 import type { PeerStatus } from "../api/status.ts";
+import type { Subject } from "../auth/revocation-list.ts";
 import { signInKeysOf } from "../auth/token-authorize.ts";
 import { createCounters } from "../base/monitoring/counters.ts";
 import type { Counters } from "../base/monitoring/counters.ts";
@@ -118,7 +119,8 @@ export class Host {
     this.listeners = new PeerListeners(log);
     this.readiness = new Readiness(directory, options, options.config.catchUpMs);
     const isKnown = (name: string): boolean => directory.find(name)?.isKnown(name) ?? true;
-    this.#authentication = createAuthentication(options, { sessions: this.#sockets, counters, isKnown });
+    const keepsDeleted = (subject: Subject): boolean[] => this.#keepsDeleted(subject);
+    this.#authentication = createAuthentication(options, { sessions: this.#sockets, counters, isKnown, keepsDeleted });
     const auth = { authorities, log, problems: this.#problems, recheck: () => this.recheck() };
     this.#stopAuthentication = this.#authentication?.authorizer.attach(auth);
     this.peer = createHostPeer(this, parts.plan);
@@ -205,6 +207,19 @@ export class Host {
   abandon(): Promise<void> {
     for (const { keepFolder } of this.directory.running()) keepFolder();
     return this.close("owner").catch(ignoreFailedHandOver);
+  }
+
+  /** For each set that may hold documents of the subject. One that is not running counts with the process's setting. */
+  #keepsDeleted(subject: Subject): boolean[] {
+    const { directory } = this;
+    const text = typeof subject === "string" ? subject : (subject?.prefix ?? "");
+    const spanned = typeof subject === "string" ? [] : directory.hosted.filter(({ name }) => name.startsWith(text));
+    const backends = spanned.map(({ backend }) => backend);
+    if (spanned.length === 0 || directory.root !== undefined) backends.push(directory.find(text));
+    const bySetting = (this.#parts.options.config.keepDeleted ?? 0) > 0;
+    return backends.map((backend) =>
+      backend === undefined ? bySetting : backend.sources.collections.store.readKeepDeleted() === "now",
+    );
   }
 
   #fail(cause: Error): void {

@@ -38,8 +38,8 @@ describe("the result of authorize", () => {
   });
 
   it("does not expire unless it has an expiry time", async () => {
-    const { ask } = authorizer(async () => ({ user: "", access: "read" }));
-    expect(await ask()).toEqual({ granted: true, user: "", access: "read", until: Infinity });
+    const { ask } = authorizer(async () => ({ user: "", access: "write" }));
+    expect(await ask()).toEqual({ granted: true, user: "", access: "write", until: Infinity });
   });
 
   it.each([undefined, null, false])("is a permanent denial for %s", async (answer) => {

@@ -120,6 +120,7 @@ const REQUESTS = {
   reads: async (ask, name) => {
     const status = await ask("GET", `/documents/${name}`);
     expect(await ask("GET", `/conflicts/${name}`)).toBe(status);
+    expect(await ask("GET", `/rename/${name}`)).toBe(status);
     expect(await ask("GET", `/files/${name}`)).toBe(status);
     expect(await ask("GET", `/files/${name}?file=none`)).toBe(status === 200 ? 404 : status);
     // The root is plain text, so a caller who may read it gets 400.
@@ -178,7 +179,7 @@ const WITHIN_PREFIX = {
       "/documents?",
       "/records?",
       "/conflicts?",
-      "/changes?waitMs=0&",
+      "/changes?waitMs=0&updates=false&",
       "/search?q=there&timeoutMs=60000&",
     ])
       statuses.add(await ask("GET", `${path}prefix=notes/`));
@@ -194,7 +195,6 @@ const WITHIN_PREFIX = {
     const statuses = new Set();
     for (const path of [
       `/versions/${name}`,
-      `/rename/${name}`,
       `/files/${name}?deleted=true`,
       `/past/${name}?version=${id}`,
       `/authors/${name}?since=${id}`,

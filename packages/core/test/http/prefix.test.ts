@@ -107,7 +107,7 @@ describe("the change feed of a prefix", () => {
     expect([new Set(cursors).size, new Set(cursors.map(({ length }) => length)).size]).toEqual([3, 1]);
     const plain = first.peer.cursor();
     expect((await first.ask("GET", `${FEED}&waitMs=0&since=${plain}`)).status).toBe(403);
-    expect((await first.ask("GET", `${FEED}&waitMs=0&since=${plain}`, { "*": "read" })).status).toBe(200);
+    expect((await first.ask("GET", `${FEED}&waitMs=0&since=${plain}`, { "*": "write" })).status).toBe(200);
     await first.peer.close();
     const { peer, ask } = await startTenants({ data });
     await write(peer, "team/7/a", "x");

@@ -1,12 +1,13 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import * as Y from "yjs";
 import { LONG } from "@yarrow/testing/rounds";
 import { createApplicationKey } from "../../src/auth/application-key.ts";
 import { signToken } from "../../src/auth/sign-token.ts";
 import { authorizeByToken } from "../../src/auth/token-authorize.ts";
+import { authorizeByUrl } from "../../src/auth/url-authorize.ts";
 import { ROUTES } from "../../src/http/route-list.ts";
 import { startPeer, until } from "../peers.ts";
-import { caller, openTab, statusOf, syncedTab } from "./application.ts";
+import { caller, openTab, signJwt, startApplication, statusOf, syncedTab } from "./application.ts";
 
 const WORD = "DELETEDWORD";
 const key = createApplicationKey();
@@ -50,6 +51,76 @@ test("[APP6] with history: false, no route that reads returns a deleted word", L
   expect(await leaks(false)).toEqual([]);
   const tab = await syncedTab(peer, "memo", { token: await sign(false), doc: new Y.Doc({ gc: false }) });
   expect(reveals(Y.encodeStateAsUpdate(tab.doc))).toBe(false);
+});
+
+describe("[APP6] a reader has the history only if it is granted", () => {
+  const GRANTS = [
+    [{ access: "read" }, 403],
+    [{ access: "read", history: true }, 200],
+    [{ access: "write" }, 200],
+    [{ access: "write", history: false }, 403],
+  ];
+  const statusAt = (peer, token, name = "memo") => statusOf(caller(peer, token)("GET", `/history/${name}`));
+  /** The token is the position in `GRANTS`. */
+  const byPosition = ({ token }) => ({ user: "ann", ...GRANTS[token][0] });
+  const position = (_grant, at) => String(at);
+  const signed = ({ access, history }) =>
+    signToken({ ...key, user: "ann", documents: { memo: access }, forMs: 3_600_000, history });
+  const byUrl = async () => {
+    const { url, secret } = await startApplication(byPosition);
+    return authorizeByUrl({ url, secret });
+  };
+
+  test.each([
+    ["a hook", () => byPosition, position],
+    ["a URL", byUrl, position],
+    ["a token", authorize, signed],
+  ])("by %s", async (_way, create, tokenFor) => {
+    const peer = await startPeer({ authorize: await create() });
+    await prepare(peer, "memo");
+    for (const [at, [grant, status]] of GRANTS.entries())
+      expect([grant, await statusAt(peer, await tokenFor(grant, at))]).toEqual([grant, status]);
+  });
+
+  test("by an issuer, or by one of its rules for that rule's documents", async () => {
+    const issuer = { keys: [key.publicKey], documents: { "*": "read" } };
+    const rules = [{ when: { role: "auditor" }, documents: { "audited/*": "read" }, history: true }];
+    const start = (more) => startPeer({ authorize: authorizeByToken({ issuers: [{ ...issuer, ...more }] }) });
+    const [byIssuer, byRule] = await Promise.all([start({ history: true }), start({ rules })]);
+    for (const peer of [byIssuer, byRule]) for (const name of ["memo", "audited/memo"]) await prepare(peer, name);
+    const statuses = async (peer, claims) => {
+      const token = await signJwt(key, "ann", claims);
+      return [await statusAt(peer, token), await statusAt(peer, token, "audited/memo")];
+    };
+    expect(await statuses(byIssuer, {})).toEqual([200, 200]);
+    expect(await statuses(byIssuer, { history: false })).toEqual([403, 403]);
+    expect(await statuses(byRule, {})).toEqual([403, 403]);
+    expect(await statuses(byRule, { role: "auditor" })).toEqual([403, 200]);
+    expect(await statuses(byRule, { role: "auditor", history: false })).toEqual([403, 403]);
+    expect(() => authorizeByToken({ issuers: [{ ...issuer, history: false }] })).toThrow("history can only be true");
+  });
+
+  test.each([{}, { spaces: { notes: {} } }])("by keepDeleted, with %j", async (options) => {
+    const peer = await startPeer({ authorize: byPosition, keepDeleted: true, ...options });
+    await peer.write("notes/memo", "Public", { format: "text" });
+    expect(await statusAt(peer, "0", "notes/memo")).toBe(200);
+    expect(await statusOf(caller(peer, "0")("GET", "/changes?prefix=notes/&waitMs=0"))).toBe(200);
+  });
+
+  test("and reads, lists and searches the current content without it", async () => {
+    const peer = await startPeer({ authorize: byPosition, authors: true });
+    const { token } = await prepare(peer, "memo");
+    await peer.query("SELECT 1", [], { after: token, timeoutMs: 60_000 });
+    const reader = caller(peer, "0");
+    for (const request of [
+      ...["documents", "files", "conflicts", "authors", "rename"].map((route) => ["GET", `/${route}/memo`]),
+      ...["/documents", "/records", "/conflicts", "/search?q=Public"].map((path) => ["GET", path]),
+      ["GET", "/changes?updates=false&waitMs=0"],
+      ["POST", "/query", { sql: "SELECT text FROM documents" }],
+    ])
+      expect([request, await statusOf(reader(...request))]).toEqual([request, 200]);
+    expect((await (await reader("GET", "/versions/memo")).json()).error).toContain("history: true");
+  });
 });
 
 test("[APP92] requests about history get 403, and all others still work", async () => {
