@@ -26,7 +26,7 @@ export interface AuthHostParts {
 export interface AuthPolicy {
   readonly allowOrigins?: readonly string[] | undefined;
   readonly counters?: Pick<Counters, "hookFailures">;
-  /** One list for each replica of the process that has records. */
+  /** The lists of each replica of the process that has records. */
   readonly revocations: ReadonlySet<RevocationList>;
 }
 

@@ -39,6 +39,12 @@ export class RevocationList {
   readonly #lengths = new Set<number>();
   /** The lists that are not sorted by `before` at the moment. */
   readonly #unsorted = new Set<Revocation[]>();
+  readonly #sparesUndated: boolean;
+
+  /** With `sparesUndated`, the records apply only to credentials that have a time of issue. */
+  constructor({ sparesUndated = false } = {}) {
+    this.#sparesUndated = sparesUndated;
+  }
 
   add(record: Revocation): void {
     const { user, within = "" } = record;
@@ -61,6 +67,7 @@ export class RevocationList {
    * examined, so the check is quick for a recent token. With `wholly`, the record must cover all of the subject.
    */
   revokedAt(credential: Credential, subject: Subject, wholly = false): number | undefined {
+    if (this.#sparesUndated && credential.issuedAtMs === undefined) return undefined;
     const { issuedAtMs = Number.NEGATIVE_INFINITY } = credential;
     const affects = wholly ? covers : overlaps;
     for (const list of this.#listsFor(credential, textOf(subject))) {

@@ -19,6 +19,21 @@ export function dayOf(timeMs: number): string {
   return new Date(timeMs).toISOString().slice(0, 10);
 }
 
+/** The records of operators are permanent. Those of users, who can write many more, expire. */
+export function isPermanent({ by }: Revocation): boolean {
+  return by === undefined;
+}
+
+/** Of the permanent records with the same user and documents, the latest one revokes all that the others do. */
+export function withoutSuperseded(records: readonly Revocation[]): Revocation[] {
+  const latest = new Map<string, Revocation>();
+  for (const record of records) {
+    const key = JSON.stringify([record.user, record.name, record.prefix]);
+    if (record.before > (latest.get(key)?.before ?? Number.NEGATIVE_INFINITY)) latest.set(key, record);
+  }
+  return [...latest.values()];
+}
+
 /** Validates a request strictly, because a misspelled field would revoke everything. Errors: YARROW_CONFIG_INVALID. */
 export function checkRevocation(options: RevokeOptions, nowMs: number): Revocation {
   if (typeof options !== "object" || options === null)

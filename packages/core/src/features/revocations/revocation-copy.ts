@@ -1,16 +1,19 @@
 /**
  * A second copy of the revocations outside the database, so that damage to either one lets no revoked token back in.
- * Each day has an append-only file. Each line has a checksum, so a damaged line costs only its own record.
+ * Each day has a file, which only grows until its users' records expire. Each line has a checksum, so a damaged line
+ * costs only its own record.
  */
 import fs from "node:fs";
-import { appendFile, rm } from "node:fs/promises";
+import { appendFile, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 import zlib from "node:zlib";
 import type { Revocation } from "../../auth/revocation-list.ts";
 import { messageOf } from "../../base/errors/error-message.ts";
 import type { LogLine } from "../../base/monitoring/log.ts";
+import { renameAsync } from "../../base/files/held-files.ts";
 import { giveToOwner, syncFolderAsync } from "../../base/files/private-file.ts";
 import { sideSync } from "../../store/durability/sync-pool.ts";
+import { isPermanent } from "./records.ts";
 
 /** A record, and the name of its document after the reserved prefix. That name begins with the day. */
 export type Copied = readonly [document: string, record: Revocation];
@@ -21,7 +24,7 @@ const DAY = /^\d{4}-\d\d-\d\d/;
 export class RevocationCopy {
   readonly #folder: string;
   readonly #log: (line: LogLine) => void;
-  /** The JSON of the entries that are in a file, or about to be. */
+  /** The JSON of the recent entries that are in a file, or about to be. */
   #known = new Set<string>();
   /** The lines that wait to be appended, by day. */
   readonly #unwritten = new Map<string, string[]>();
@@ -37,14 +40,18 @@ export class RevocationCopy {
     return this.#written;
   }
 
-  /** Removes the days before `oldestDay`, adds what the copy lacks, and returns what the database lacks. */
-  reconcile(stored: readonly Copied[], oldestDay: string): Copied[] {
-    const days = this.#listDays();
-    for (const day of days) if (day < oldestDay) this.#enqueue(() => rm(this.#fileOf(day), { force: true }));
-    this.#known = new Set(days.filter((day) => day >= oldestDay).flatMap((day) => this.#read(day)));
+  /**
+   * Compares the days since `fromDay`: adds what the copy lacks, and returns what the database lacks. It also removes
+   * users' records from before `oldestDay`.
+   */
+  reconcile(stored: readonly Copied[], fromDay: string, oldestDay: string): Copied[] {
+    const days = this.#listDays().filter((day) => day >= fromDay);
+    this.#known = new Set(days.flatMap((day) => (day < oldestDay ? this.#expire(day) : this.#read(day))));
     const missing = new Set(this.#known);
     for (const entry of stored) missing.delete(JSON.stringify(entry));
     this.add(stored);
+    // Old entries rarely arrive again, and a repeated line does no harm.
+    for (const entry of stored) if (entry[0] < oldestDay) this.#known.delete(JSON.stringify(entry));
     return [...missing].map((json) => JSON.parse(json) as Copied);
   }
 
@@ -78,6 +85,23 @@ export class RevocationCopy {
       this.#warn(error);
       return [];
     }
+  }
+
+  /** Returns the permanent entries of an old day, and removes the others from its file. */
+  #expire(day: string): string[] {
+    const entries = this.#read(day);
+    const permanent = entries.filter((json) => isPermanent((JSON.parse(json) as Copied)[1]));
+    if (permanent.length < entries.length) this.#enqueue(() => this.#replace(day, permanent));
+    return permanent;
+  }
+
+  async #replace(day: string, entries: readonly string[]): Promise<void> {
+    const file = this.#fileOf(day);
+    if (entries.length === 0) return rm(file, { force: true });
+    const temporary = `${file}.new`;
+    await sideSync(() => writeFile(temporary, `${entries.map(lineOf).join("\n")}\n`, { mode: 0o600, flush: true }));
+    giveToOwner(temporary);
+    await renameAsync(temporary, file);
   }
 
   async #append(day: string): Promise<void> {

@@ -7,6 +7,8 @@
  * 3. A peer deletes only its own expired records, so a wrong clock cannot remove those of other peers.
  * 4. The records of operators and of users are in separate documents, so users cannot fill the operators' one.
  * 5. A record that the database has lost still applies from the second copy. Its peer stores it again for the others.
+ * 6. An operator's record never expires for a token with `iat`. After 90 days it spares tokens without that claim,
+ *    because their user could otherwise never return. A user's record expires after 90 days.
  */
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import { REVOCATIONS_PREFIX } from "@yarrow/replica";
@@ -27,7 +29,7 @@ import type { ServedNames } from "../../scopes/served-names.ts";
 import type { Authentication } from "../../sessions/authentication.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import { Quota } from "./quota.ts";
-import { RECORDS_ROOT, checkRevocation, dayOf, readRecords } from "./records.ts";
+import { RECORDS_ROOT, checkRevocation, dayOf, isPermanent, readRecords, withoutSuperseded } from "./records.ts";
 import { RevocationCopy } from "./revocation-copy.ts";
 import type { Copied } from "./revocation-copy.ts";
 
@@ -58,11 +60,16 @@ interface Queued {
 /** If a document has this many unread log rows, it is read as a whole instead. */
 const LOG_ROWS_MAX = 10_000;
 const DAY_MS = 86_400_000;
-const KEEP_MS = 90 * DAY_MS;
+/** How long users' records are kept, and how long any record applies to tokens without `iat`. */
+const RECENT_MS = 90 * DAY_MS;
+/** What follows the day in the name of a document with users' records. */
+const USERS = "/users/";
 
 export class Revocations {
   readonly #parts: RevocationsParts;
-  readonly #list = new RevocationList();
+  readonly #recent = new RevocationList();
+  /** The permanent records that are no longer recent. */
+  readonly #old = new RevocationList({ sparesUndated: true });
   readonly #copy: RevocationCopy;
   readonly #positions = new Map<string, Position>();
   /** On a slow disk, a fact arrives both before and after the sync. */
@@ -72,6 +79,8 @@ export class Revocations {
   /** Resolves when the records that have arrived so far are applied to the open sessions. */
   #applied: Promise<unknown> = Promise.resolve();
   #passes: RepeatedRevocations | undefined;
+  /** The days before this one are in `#old`, and are read again only at the next start. */
+  #oldBefore = "";
   #expiry: NodeJS.Timeout | undefined;
 
   constructor(parts: RevocationsParts) {
@@ -93,7 +102,7 @@ export class Revocations {
     if (row === undefined) return;
     const entries = this.#read(row);
     this.#copy.add(entries);
-    this.#apply(this.#addToList(entries), true);
+    this.#apply(this.#addToLists(entries, oldestRecentDay()), true);
   }
 
   /** A request can sync and read a step's writes while its effects still wait, so its revocations apply at once. */
@@ -111,8 +120,7 @@ export class Revocations {
     // The record would not reach the peers that serve these names.
     if (names.excludes(text) || this.#confine(record) === undefined) throw names.refusal(text);
     const { store } = this.#parts;
-    const name =
-      REVOCATIONS_PREFIX + dayOf(Date.now()) + (record.by === undefined ? "/" : "/users/") + store.readPeerId();
+    const name = REVOCATIONS_PREFIX + dayOf(Date.now()) + (record.by === undefined ? "/" : USERS) + store.readPeerId();
     const token = await this.#write(name, record);
     await Promise.all([this.#applied, this.#copy.written]);
     return token;
@@ -121,7 +129,7 @@ export class Revocations {
   close(): Promise<void> {
     clearInterval(this.#expiry);
     this.#passes?.close();
-    this.#parts.authentication?.authorizer.revocations.delete(this.#list);
+    for (const list of [this.#recent, this.#old]) this.#parts.authentication?.authorizer.revocations.delete(list);
     return this.#copy.written;
   }
 
@@ -166,22 +174,45 @@ export class Revocations {
     });
   }
 
-  /** Rebuilds the list without the expired records, and returns its records. */
+  /** Reads the days that were still recent at the last call, sorts their records into the lists, and returns them. */
   #readAll(): Revocation[] {
     const { store, writer } = this.#parts;
-    const oldestDay = dayOf(Date.now() - KEEP_MS);
-    const oldest = REVOCATIONS_PREFIX + oldestDay;
+    const oldestDay = oldestRecentDay();
+    const fromDay = oldestDay < this.#oldBefore ? oldestDay : this.#oldBefore;
+    const isExpired = (name: string): boolean => name < REVOCATIONS_PREFIX + oldestDay && name.includes(USERS);
     const rows = store.listDocuments({ prefix: REVOCATIONS_PREFIX, limit: Number.MAX_SAFE_INTEGER, include: "alive" });
-    for (const { name } of rows.filter((row) => row.name < oldest && row.name.endsWith(store.readPeerId())))
+    for (const { name } of rows.filter((row) => isExpired(row.name) && row.name.endsWith(store.readPeerId())))
       writer.delete({ by: "peer", name }).catch(() => undefined);
-    this.#list.clear();
+    this.#recent.clear();
     this.#positions.clear();
-    const stored = rows.filter(({ name }) => name > oldest).flatMap((row) => this.#read(row));
-    const lost = this.#copy.reconcile(stored, oldestDay);
+    const wanted = rows.filter(({ name }) => name > REVOCATIONS_PREFIX + fromDay && !isExpired(name));
+    const stored = wanted.flatMap((row) => this.#read(row));
+    const lost = this.#copy.reconcile(stored, fromDay, oldestDay);
+    this.#oldBefore = oldestDay;
     // A write that fails is repeated at the next start, or after a day.
-    for (const [document, record] of lost.filter(([name]) => name.endsWith(store.readPeerId())))
+    const own = lost.filter(([name]) => name.endsWith(store.readPeerId()));
+    for (const [document, record] of [...own, ...this.#adopt(lost, stored)])
       this.#write(REVOCATIONS_PREFIX + document, record).catch(() => undefined);
-    return this.#addToList([...stored, ...lost]);
+    return this.#addToLists([...stored, ...lost], oldestDay);
+  }
+
+  /**
+   * The permanent records that another peer has deleted, because it lets all of its records expire. Each is returned
+   * with this peer's document of the same day, so that it reaches the peers that lack a copy.
+   */
+  #adopt(lost: readonly Copied[], stored: readonly Copied[]): Copied[] {
+    const { store } = this.#parts;
+    const peerId = store.readPeerId();
+    const deleted = lost.filter(([document, record]) => {
+      if (!isPermanent(record) || document.endsWith(peerId)) return false;
+      const row = store.readDocument(REVOCATIONS_PREFIX + document);
+      return row !== undefined && !isAlive(row.incarnation);
+    });
+    if (deleted.length === 0) return [];
+    // Of two equal records, the stored one comes first and is kept.
+    const needed = new Set(withoutSuperseded([...stored, ...deleted].map(([, record]) => record).filter(isPermanent)));
+    const adopted = deleted.filter(([, record]) => needed.has(record));
+    return adopted.map(([document, record]) => [`${document.split("/")[0]}/${peerId}`, record]);
   }
 
   /** Returns a document's unread records. */
@@ -202,10 +233,13 @@ export class Revocations {
   }
 
   /** Returns the records as they apply here. */
-  #addToList(entries: readonly Copied[]): Revocation[] {
-    const records = entries.flatMap(([, one]) => this.#confine(one) ?? []);
-    for (const record of records) this.#list.add(record);
-    return records;
+  #addToLists(entries: readonly Copied[], oldestDay: string): Revocation[] {
+    const confine = (some: readonly Copied[]): Revocation[] => some.flatMap(([, one]) => this.#confine(one) ?? []);
+    const recent = confine(entries.filter(([document]) => document >= oldestDay));
+    const old = withoutSuperseded(confine(entries.filter(([document]) => document < oldestDay)).filter(isPermanent));
+    for (const record of recent) this.#recent.add(record);
+    for (const record of old) this.#old.add(record);
+    return [...recent, ...old];
   }
 
   /** The records that remain of a damaged document still apply. */
@@ -235,10 +269,14 @@ export class Revocations {
   #apply(records: readonly Revocation[], areNew: boolean): void {
     const { authentication } = this.#parts;
     if (authentication === undefined || records.length === 0) return;
-    authentication.authorizer.revocations.add(this.#list);
+    authentication.authorizer.revocations.add(this.#recent).add(this.#old);
     this.#passes ??= new RepeatedRevocations((matches, pass) => authentication.grants.revoke(matches, pass));
     const applied = this.#passes.apply(records, areNew);
     const earlier = this.#applied;
     this.#applied = applied.then(() => earlier);
   }
+}
+
+function oldestRecentDay(): string {
+  return dayOf(Date.now() - RECENT_MS);
 }
