@@ -288,6 +288,9 @@ export class Host {
   #started(space: string, backend: PeerBackend): void {
     const { log } = this.#parts.options;
     this.#forwardEvents(backend.peer);
+    // Grants from before this start did not know of a setting that only the space's folder has.
+    const hasInherited = this.#parts.options.config.keepDeleted === undefined;
+    if (hasInherited && backend.sources.collections.store.readKeepDeleted() === "now") void this.recheck();
     backend.peer.on("fact", (fact) => {
       const { root } = this.directory;
       if (this.#parts.options.ephemeral) this.#siblings.observe(backend, fact);
