@@ -68,7 +68,6 @@ describe("precedence", () => {
       peer: [],
       discovery: true,
       compression: true,
-      history: 86_400_000,
       durability: "full",
       copies: 0,
       "when-missing": "wait",
