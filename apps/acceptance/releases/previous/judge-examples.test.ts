@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import { judgeExamples } from "./judge-examples.ts";
 
-const OLD_ERROR = "docs/a.md:3 (1,5): error TS7006: Parameter 'x' has the type 'any'.";
-const NEW_ERROR = "docs/a.md:3 (2,6): error TS2339: Property 'sum' does not exist.";
-const BREAK = { oldForm: "`peer.sum()`", examples: ["docs/a.md:3"] };
+const OLD_ERROR = "guide.md:3 (1,5): error TS7006: Parameter 'x' has the type 'any'.";
+const NEW_ERROR = "guide.md:3 (2,6): error TS2339: Property 'sum' does not exist.";
+const BREAK = { oldForm: "`peer.sum()`", examples: ["guide.md:3"] };
 const BROKEN = { before: [OLD_ERROR], after: [OLD_ERROR, NEW_ERROR], breaks: [BREAK] };
 const ROW = "| `peer.sum()` and `peer.mean()` | `peer.query` | One method |";
 
@@ -17,7 +17,7 @@ it("[API42] an example may gain an error only through a break that the changelog
 it("[API42] a needless entry and an error outside the examples are faults", () => {
   const reworded = OLD_ERROR.replace("has the", "implicitly has the");
   expect(judgeExamples({ ...BROKEN, changes: ROW, after: [reworded] })).toEqual([
-    "docs/a.md:3 is listed as broken, but has no new error",
+    "guide.md:3 is listed as broken, but has no new error",
   ]);
   const error = "error TS2688: Cannot find type definition file for 'node'.";
   expect(judgeExamples({ before: [], after: [error], breaks: [], changes: "" })).toEqual([error]);

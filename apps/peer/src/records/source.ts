@@ -31,7 +31,7 @@ export interface SourceRow {
 }
 
 /** What a row does to its record. */
-export type Change =
+type Change =
   /** A merge patch without the fields that stay the same. */
   | { readonly kind: "patch"; readonly patch: Fields }
   /** The row is as it was exported. */
