@@ -1,7 +1,8 @@
 /**
  * The stored data of release 0.3.0 (e8bc9f3b), which produced the files in `0.3.0/`. The office has renamed
  * `draft` to `plan`, deleted `gone` and kept its unseen edits, erased `secret`, moved a block of `list`, and revoked
- * bob's tokens. The ship was cut off before the rename, and has edited `draft` since.
+ * bob's tokens. The ship was cut off before the rename, and has edited `draft` since. In `moved.db`, typing arrived
+ * after a write had moved its block, and was kept as a version.
  */
 import { join } from "node:path";
 import { authorizeByToken, createPeer, restoreBackup } from "@yarrow/core";
@@ -61,6 +62,17 @@ test("[STO38] typing in a block that 0.3.0 has moved is not lost when it arrives
   await using peer = await createPeer({ ...OPTIONS, data: folderOf("office", "late") });
   await peer.importUpdate("list", Buffer.from(held.lateTyping, "base64"));
   await expect.poll(() => peer.conflicts({ name: "list" })).toMatchObject([{ kind: "orphaned", text: " Late" }]);
+});
+
+test("[STO38] typing in a moved block that 0.3.0 has kept as a version is listed and restored", async () => {
+  await using peer = await createPeer({ ...OPTIONS, data: folderOf("moved", "moved") });
+  const moved = "Two.\n\nThree.\n\nFour.\n\nOne day.\n";
+  expect(await contentOf(peer, "list")).toBe(moved);
+  const conflicts = await peer.conflicts();
+  expect(conflicts).toMatchObject([{ name: "list", kind: "orphaned", text: expect.stringContaining(" Late") }]);
+  await peer.restoreConflict("list", conflicts[0].id);
+  expect(await contentOf(peer, "list")).toBe(moved.replace("One day.", "One day. Late"));
+  expect(await peer.conflicts()).toEqual([]);
 });
 
 test("[STO38] a full export of 0.3.0 imports with its deletions, versions, authors and kept edits", async () => {
