@@ -23,7 +23,7 @@ test("[STO38] the previous release has left an archive", () => {
   expect(releasesWith("archive.bin")).toContain(PREVIOUS.version);
 });
 
-test.for(releasesWith("archive.bin"))("[STO38] the archive of %s restores from a trimmed snapshot", async (release) => {
+test.for(releasesWith("archive.bin"))("[STO38] the archive of %s restores from its snapshot", async (release) => {
   const url = unpackArchive(readStored(release, "archive.bin"));
   expect((await summarizeArchive(url)).bases).toHaveLength(1);
   expect(await verifyArchive(url)).toMatchObject({ bad: [] });

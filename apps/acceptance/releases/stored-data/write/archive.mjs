@@ -1,6 +1,6 @@
 /**
- * Writes an archive whose snapshot has dropped an overwritten value, and whose log continues after that snapshot.
- * `../archives.test.ts` says what must become of it.
+ * Writes an archive whose log continues after a snapshot. With `isTrimmed`, the snapshot must have dropped an overwritten
+ * value. `../archives.test.ts` says what must become of it.
  *
  * A snapshot drops only content that has left the history window, so the first writes come from a process whose clock is
  * behind. The peer then starts its maintenance after two minutes.
@@ -21,7 +21,7 @@ const archive = { url: pathToFileURL("depot-archive").href, keepMs: DAY_MS };
 
 if (import.meta.main) await writeEarlier();
 
-export async function writeArchive() {
+export async function writeArchive({ isTrimmed }) {
   const NODE_OPTIONS = `--import=data:text/javascript,${encodeURIComponent(EARLIER_CLOCK)}`;
   execFileSync(process.execPath, [import.meta.filename], { env: { ...process.env, NODE_OPTIONS }, stdio: "inherit" });
   const depot = await site("depot", { archive });
@@ -32,7 +32,8 @@ export async function writeArchive() {
   await depot.close();
 
   const pieces = filesOf("depot-archive/piece").values();
-  if (pieces.some((bytes) => bytes.includes("overwritten"))) throw new Error("the snapshot has dropped nothing");
+  if (isTrimmed && pieces.some((bytes) => bytes.includes("overwritten")))
+    throw new Error("the snapshot has dropped nothing");
   writeFileSync("out/archive.bin", serialize(filesOf("depot-archive")));
 }
 

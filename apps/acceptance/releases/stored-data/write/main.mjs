@@ -80,7 +80,7 @@ copyFileSync("office/yarrow.db", "out/office.db");
 execFileSync(process.execPath, [COMMAND, "export", "out/office.jsonl", "--full", "--data", "office"]);
 if (IS_SINCE_0_11) await writeWiki();
 if (IS_SINCE_0_12) await writeDeletions();
-if (IS_SINCE_0_13) await writeArchive();
+await writeArchive({ isTrimmed: IS_SINCE_0_13 });
 if (IS_SINCE_0_14) await writeStandby();
 process.exit(0);
 
