@@ -33,7 +33,10 @@ const TASKS: readonly Task[] = [
   { title: "Use history, versions and authors", pages: "history" },
   { title: "Control access", methods: "recheck revoke", pages: "access" },
   { title: "Divide documents into spaces", methods: "space setSpaces", pages: "spaces" },
-  { title: "Control replication", methods: "setRole waitFor waitUntilFresh pauseLinks limitLink forgetPeer" },
+  {
+    title: "Control replication",
+    methods: "setRole waitFor waitUntilFresh pauseLinks skipInitialSync limitLink forgetPeer",
+  },
   { title: "Back up, export and restore", methods: "backup", pages: "backups" },
   {
     title: "Monitor and repair",

@@ -100,7 +100,8 @@ function* clusterProblems(status: Status): Generator<Problem> {
   else if (paused) yield warning("All links are paused", "This peer is not replicating.", "Run `yarrow link resume`.");
   if (filling !== null) {
     const detail = filling === "searching" ? "No peer with data is linked yet." : "Clients wait until it has finished.";
-    yield warning("The initial sync is in progress", detail, "Wait, and check that the links below are up.");
+    const remedy = "Check that the links below are up. To serve without the documents, run `yarrow link skip-sync`.";
+    yield warning("The initial sync is in progress", detail, remedy);
   }
 }
 

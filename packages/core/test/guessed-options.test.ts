@@ -45,6 +45,7 @@ const WRITES = {
   rebuildProjection: [],
   backup: [""],
   limitLink: ["peer", 5_000],
+  skipInitialSync: [],
   forgetPeer: ["peer"],
   setSpaces: [{}],
   revoke: [],

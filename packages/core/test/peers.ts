@@ -40,7 +40,7 @@ export async function startSharedPeer(
   return { peer, data, close };
 }
 
-/** Peers of one cluster, each linked to the one before. */
+/** Peers of one cluster, each linked to the one before, after their initial sync. */
 export async function startLine(count: number, options: Partial<PeerOptions> = {}): Promise<Peer[]> {
   const peers: Peer[] = [];
   for (let index = 0; index < count; index++) {
@@ -48,6 +48,7 @@ export async function startLine(count: number, options: Partial<PeerOptions> = {
     peers.push(await startPeer({ cluster: "test", ...options, ...(before === undefined ? {} : { peers: [before] }) }));
   }
   await until(() => peers.every((peer) => peer.status().links.some(({ state }) => state === "open")));
+  await until(() => peers.every((peer) => peer.status().filling === undefined));
   return peers;
 }
 
@@ -61,6 +62,8 @@ export function settle(...peers: readonly Peer[]): Promise<void> {
   return settled(peers, { timeoutMs: 120_000 });
 }
 
+/** A peer in its initial sync does not count, because it serves no documents yet. */
 export function rootsEqual(peers: readonly Peer[]): boolean {
-  return new Set(peers.map((peer) => peer.status().root)).size === 1;
+  const all = peers.map((peer) => peer.status());
+  return new Set(all.map(({ root }) => root)).size === 1 && all.every(({ filling }) => filling === undefined);
 }

@@ -254,8 +254,8 @@ export type YarrowErrorCode =
    */
   | "YARROW_CLUSTER_MISMATCH"
   /**
-   * Two new peers connected to each other and neither belongs to a cluster yet, or a handle was opened before the peer
-   * joined one. Give one of the peers `--cluster`, or the address of a peer that is already in a cluster.
+   * Two new peers connected to each other and neither belongs to a cluster yet, or a write or `yarrow link skip-sync` came
+   * before the peer joined one. Give one of the peers `--cluster`, or the address of a peer that is already in a cluster.
    */
   | "YARROW_CLUSTER_UNDECIDED"
   /**
@@ -470,7 +470,8 @@ export type YarrowErrorCode =
    * The peer is running but does not respond (exit code 1). It is starting or stopping, was silent for 10 s, or is
    * already serving too many commands. This usually clears by itself. If it does not, check the log, and whether the
    * process is suspended (`kill -STOP`). With `--failover-when-full`, users also get it while the disk is full, and
-   * `/readyz` then says so.
+   * `/readyz` then says so. During its initial sync, a new peer refuses requests and commands for documents, and
+   * `peer.documents()`, with this code. Wait with `yarrow wait` or `peer.ready()`, or run `yarrow link skip-sync`.
    */
   | "YARROW_PEER_BUSY"
   /**

@@ -152,13 +152,15 @@ export interface ReplicaConfig extends EngineLimits {
   readonly beatIntervalMs: number;
   /** Shortest interval between a follower's lag reports. Higher: a writer's `status` shows the lag later. */
   readonly lagReportMs: number;
-  /** How long a new peer waits for a link to a fully synced peer before it serves clients with the data it has. */
-  readonly fillAloneMs: number;
   /**
-   * How long a new peer's initial sync may stall before it serves clients with the data it has. Lower: clients may see
-   * empty documents.
+   * How long a repaired peer, or a space that is added to a synced peer, waits for a link to a synced peer before it
+   * serves the data that it has. A new peer only warns after this time.
    */
+  readonly fillAloneMs: number;
+  /** How long the sync of such a peer or space may stall before it serves. Lower: clients may see empty documents. */
   readonly fillStuckMs: number;
+  /** How long an embedded call waits for an initial sync that makes no progress. It then fails with YARROW_TIMEOUT. */
+  readonly fillCallMs: number;
   /** Concurrent waits for a consistency token or a lag bound. Further ones fail with YARROW_TIMEOUT. */
   readonly waitsMax: number;
   /**
@@ -326,6 +328,7 @@ export const REPLICA_DEFAULTS: ReplicaConfig = {
   lagReportMs: 1_000,
   fillAloneMs: 10_000,
   fillStuckMs: 60_000,
+  fillCallMs: 30_000,
   catchUpMs: 30_000,
   waitsMax: 10_000,
   roundsAtOnceMax: 2,

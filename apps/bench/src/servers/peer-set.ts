@@ -43,7 +43,7 @@ export class PeerSet implements AsyncDisposable {
     const added = ports.map((port, at) =>
       this.add(`peer-${at}`, { ...options, port, peers: urls.filter((_, other) => other !== at) }),
     );
-    await Promise.all(added);
+    for (const peer of await Promise.all(added)) await peer.synced();
     this.peers.sort((a, b) => ports.indexOf(a.options.port) - ports.indexOf(b.options.port));
     return this.peers;
   }

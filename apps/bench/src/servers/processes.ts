@@ -91,6 +91,7 @@ export interface Status {
   readonly clusterId?: string;
   readonly root: string;
   readonly state: string;
+  readonly filling?: string | null;
   readonly documents: { readonly alive: number; readonly deleted: number; readonly pending: number };
   readonly links: readonly {
     readonly state: string;
@@ -295,6 +296,11 @@ export class PeerProcess implements AsyncDisposable {
     return JSON.parse(await this.admin("/status")) as Status;
   }
 
+  /** Resolves when the initial sync has ended, before which the peer refuses requests for documents. */
+  async synced(): Promise<void> {
+    await waitUntil(async () => !(await this.status()).filling, { describe: () => `the initial sync of ${this.url}` });
+  }
+
   /** Runs a command of `yarrow` against this peer's folder. */
   run(...words: string[]): Promise<Outcome> {
     const { data, program } = this.options;
@@ -323,7 +329,7 @@ export async function rootsEqual(peers: readonly PeerProcess[], timeoutMs = 60_0
     async () => {
       last = await Promise.all(peers.map((peer) => peer.status()));
       const [first] = last;
-      return last.every((status) => status.root === first?.root);
+      return last.every((status) => status.root === first?.root && !status.filling);
     },
     { timeoutMs, describe: () => `equal roots of ${peers.length} peers; last seen ${describe()}` },
   );

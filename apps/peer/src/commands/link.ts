@@ -54,6 +54,12 @@ export function defineLink(command: Command, end: (code: ExitCode) => void): voi
     .description("Forget a permanently removed peer. It reappears if any peer links with it again.")
     .argument("<peer>", "peer id (or a prefix of it) or address")
     .action(async (peer: string, options: ControlOptions) => end(await forgetPeer(peer, options)));
+  command
+    .command("skip-sync")
+    .description(
+      "Make a new peer serve without waiting for its initial sync. Documents that it lacks seem absent until they arrive, and merge with those that users create meanwhile.",
+    )
+    .action(async (options: ControlOptions) => end(await skipSync(options)));
   for (const part of command.commands) peerOptions(part);
   addHelp(command, ...lesson);
 }
@@ -62,7 +68,7 @@ const lesson: readonly Block[] = [
   "Below its table, `list` explains each missing link and how to fix it. The code is a system error (ECONNREFUSED), a TLS error, an HTTP status (HTTP_404), NOT_YARROW, or the remote peer's error code. A pause lasts until you resume the link or the peer restarts. Isolated mode (--apart) also survives restarts.",
   "A limit survives reconnects. Live updates, repairs and large documents share it, and heartbeats bypass it. If more than two seconds of data is queued, live updates are skipped and repaired later. A slow link therefore delays changes but never loses them.",
   "A peer that stays unreachable is dialled, and reported as a problem, until it returns or you forget it. A site that dials this peer stays listed while it is away, with its last health report, also across restarts.",
-  "With --json: list {paused, links[], apart, indirect[]}; pause and resume {paused, peer}; limit {peer, limit}; forget {peer, forgotten}. Exit codes: 1 no such link, or --problems found some; 2 the prefix matches several ids.",
+  "With --json: list {paused, links[], apart, indirect[]}; pause and resume {paused, peer}; limit {peer, limit}; forget {peer, forgotten}; skip-sync {skipped}. Exit codes: 1 no such link, or --problems found some; 2 the prefix matches several ids.",
   examples(
     "yarrow link list --data ./a",
     ["yarrow link list --problems --data ./a", "names the sites in trouble"],
@@ -113,6 +119,17 @@ async function pauseLinks(
   // Each space links under its own peer id and address, so a named link belongs to one of them.
   if (other === undefined) return reportOnPeer(options, run);
   return printReport(await withPeer(options, (peer) => run(peer, options.space)), options);
+}
+
+async function skipSync(options: ControlOptions): Promise<ExitCode> {
+  return reportOnPeer(options, async (peer, space) => {
+    const skipped = (await replicaStatus(peer, space)).filling !== null;
+    await peer.ask("POST /links/skip-sync");
+    const text = skipped
+      ? "serving the documents that this peer has; the others arrive when it links with a peer that has them"
+      : "this peer is not waiting for its initial sync";
+    return { json: { skipped }, text };
+  });
 }
 
 async function limitLink(other: string, rate: string, options: ControlOptions): Promise<ExitCode> {

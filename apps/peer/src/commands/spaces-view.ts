@@ -7,6 +7,8 @@ import type { Column } from "../terminal/table.ts";
 
 type Space = NonNullable<StatusReport["spaces"]>[number];
 
+export const SKIP_SYNC = "to serve without the documents, run `yarrow link skip-sync`";
+
 const COLUMNS: readonly Column[] = [
   { title: "SPACE" },
   { title: "STATE" },
@@ -34,6 +36,7 @@ export function formatSpaces(spaces: readonly Space[]): string {
   return [
     here.length === 0 ? "no space is hosted here" : formatTable(COLUMNS, here.map(rowOf)),
     ...(away.length === 0 ? [] : [`away: ${away.join(", ")}`]),
+    ...(here.some(({ state }) => state === "joining") ? [`a new space waits for its initial sync; ${SKIP_SYNC}`] : []),
     ...(here.length === 0 ? [] : [ink("add --space NAME for the links and details of one space", "dim")]),
   ].join("\n");
 }

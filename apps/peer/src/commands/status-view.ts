@@ -8,7 +8,7 @@ import { count, formatBytes, formatDuration, formatNumber } from "../terminal/qu
 import { formatFacts, formatTable } from "../terminal/table.ts";
 import type { Column } from "../terminal/table.ts";
 import { formatTroubledSites } from "./sites-view.ts";
-import { formatSpaces } from "./spaces-view.ts";
+import { formatSpaces, SKIP_SYNC } from "./spaces-view.ts";
 
 const LINK_COLUMNS: readonly Column[] = [
   { title: "PEER" },
@@ -129,9 +129,11 @@ const FILLING = {
 } as const;
 
 /** A row for isolated mode or the initial sync, if either applies. */
-function formatPhase({ apart, filling }: StatusReport): (readonly [string, string])[] {
+function formatPhase({ apart, filling, unsynced }: StatusReport): (readonly [string, string])[] {
   if (apart) return [["apart", `${ink("an isolated copy that links with no peer", "yellow")} until ${ENDS_APART}`]];
-  return filling === null ? [] : [["new", `browsers wait for the initial sync; ${FILLING[filling]}`]];
+  if (filling === null)
+    return unsynced ? [["new", "serving before its initial sync, so documents may be missing"]] : [];
+  return [["new", `clients wait for the initial sync; ${FILLING[filling]}; ${SKIP_SYNC}`]];
 }
 
 const AWAITED = { unresolved: "has no DNS record", unlinked: "is not linked", syncing: "is syncing" } as const;

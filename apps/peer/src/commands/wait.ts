@@ -27,6 +27,7 @@ interface WaitOptions extends ControlOptions {
 const TIMEOUT_MS = 30_000;
 /** A peer has up to 1,024 links by default, and an embedded one may raise that. */
 const LINKS_MAX = 65_536;
+const UNSYNCED = "the initial sync is not complete; it needs a link to a synced peer, or to every peer in --peer";
 const POLL_INTERVAL_MS = 50;
 /** A comparison that is cut short reports a difference, so one that starts just before the deadline may overrun it. */
 const COMPARE_MS_MIN = 1_000;
@@ -35,7 +36,7 @@ export function defineWait(command: Command, end: (code: ExitCode) => void): voi
   command
     .description(
       "Wait until a peer is running and ready to serve documents. With --links, also wait for open links. With " +
-        "--equal, also wait until it has the same documents as every linked peer that it replicates with. Use it between the steps of a script.",
+        "--equal, also wait until it has completed its initial sync, and has the same documents as every linked peer that it replicates with. Use it between the steps of a script.",
     )
     .addOption(
       new Option(
@@ -145,6 +146,8 @@ async function pollReplica(replica: Replica, { links, equal }: WaitOptions): Pro
   const wanted = links ?? (equal ? 1 : 0);
   const open = openLinks(status);
   if (open < wanted) return missing(EXIT_CODES.failed, `${open} of ${count(wanted, "link")} open`);
+  // Equal peers may all lack the cluster's documents.
+  if (equal && status.unsynced) return missing(EXIT_CODES.failed, UNSYNCED);
   return equal ? compare(replica) : { done: true, links: open, peers: 0, moving: 0 };
 }
 

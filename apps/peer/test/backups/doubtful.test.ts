@@ -13,6 +13,7 @@ const UNSYNCED = { cluster: "notes", peers: ["ws://127.0.0.1:1"] };
 async function start(names, options = {}) {
   const data = options.data ?? temporaryFolder();
   const peer = await startPeer({ data, ...options });
+  await peer.skipInitialSync();
   for (const name of names) {
     await using handle = await peer.open(name);
     handle.doc.getText("text").insert(0, `${name} has ${TEXT}`);

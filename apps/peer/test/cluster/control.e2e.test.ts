@@ -26,6 +26,7 @@ beforeAll(async () => {
   second = await bench.start(["serve", "--data", b, "--listen", "127.0.0.1:0", "--peer", url]);
   writer = await createPeer({ data: join(bench.folder, "writer"), peers: [url] });
   assert.equal((await run(["wait", "--links", "2", "--timeout", "5m", "--data", a])).code, 0);
+  assert.equal((await say(["wait", "--timeout", "5m", "--data", b])).code, 0);
   await write("notes/today", (doc) => doc.getText("body").insert(0, "hello\nworld"));
   await write("board", (doc) => {
     doc.getArray("tasks").push(["sow", "reap"]);

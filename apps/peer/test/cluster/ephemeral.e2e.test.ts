@@ -16,6 +16,7 @@ async function startCutOff(name, deadline) {
   const addresses = ["--listen", "127.0.0.1:0", "--admin", "127.0.0.1:0", "--peer", lasting.url];
   const words = ["serve", "--data", join(bench.folder, name), "--cluster", "shop", "--ephemeral", deadline];
   const daemon = await bench.start([...words, ...addresses]);
+  expect(await run(["link", "skip-sync", "--data", join(bench.folder, name)])).toMatchObject({ code: 0 });
   expect(await run(["append", "order", "one tea", "--data", join(bench.folder, name)])).toMatchObject({ code: 0 });
   return { lasting, daemon };
 }

@@ -120,7 +120,7 @@ const WITHOUT_ROW = {
     "append, write, revert, versions save, versions restore, versions remove, conflicts restore, conflicts dismiss, " +
     "quarantine release, compact",
   "It changes access, roles or links, and no documents.":
-    "auth new, revoke, invite, expel, promote, link pause, link resume, link limit, link forget",
+    "auth new, revoke, invite, expel, promote, link pause, link resume, link limit, link forget, link skip-sync",
 };
 
 test("[CLI337] every command has a row, or a reason why it needs none", async () => {

@@ -14,6 +14,7 @@ let far: Peer;
 beforeAll(async () => {
   near = await createPeer({ data: folders.near, listen: "127.0.0.1:0" });
   far = await createPeer({ data: folders.far, listen: "127.0.0.1:0", role: "follower", peers: [near.url ?? ""] });
+  await far.ready();
 });
 
 afterAll(async () => {

@@ -51,6 +51,7 @@ test("[QRY20] yarrow query reports a disconnected follower's lag next to the age
   const data = join(bench.folder, "cut-off");
   await using writer = await createPeer({ data: join(bench.folder, "writer"), listen: "127.0.0.1:0" });
   await using follower = await createPeer({ data, role: "follower", peers: [writer.url ?? ""] });
+  await follower.ready();
   await eventually(
     async () => follower.status().lag.lagMs,
     (lagMs) => lagMs !== undefined,

@@ -32,7 +32,7 @@ test("[HOOK2] 500 documents, a receiver outage and a peer killed in mid-delivery
   receiver.respond = (_, response) => void response.destroy();
   const a = await serve("a", receiver);
   const peers = [a, await serve("b", receiver, "--peer", a.url), await serve("c", receiver, "--peer", a.url)];
-  for (const peer of peers) await waitFor(peer, (webhook) => webhook.peers === 3);
+  for (const peer of peers) await waitFor(peer, (webhook, { state }) => webhook.peers === 3 && state === "ready");
   const names = Array.from({ length: 500 }, (_, index) => `doc-${index}`);
   for (let from = 0; from < names.length; from += 100) {
     await Promise.all(names.slice(from, from + 100).map((name, index) => peers[index % 3].put(name)));

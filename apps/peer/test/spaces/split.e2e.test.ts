@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { createPeer } from "@yarrow/core";
 import { afterAll, expect, test } from "vitest";
+import { rootsEqual } from "@yarrow/core/test/peers.ts";
 import { eventually, run, Workbench } from "../helpers/command.ts";
 import { say } from "../helpers/say.ts";
 
@@ -10,7 +11,7 @@ const bench = new Workbench();
 afterAll(() => bench.clean());
 const place = (name) => join(bench.folder, name);
 const textOf = async (peer, name) => (await peer.show(name))?.roots["body"]?.value;
-const equal = (one, other) => eventually(async () => one.status().root === other.status().root, Boolean);
+const equal = (one, other) => eventually(async () => rootsEqual([one, other]), Boolean);
 
 async function append(peer, name, text) {
   await using handle = await peer.open(name);

@@ -76,7 +76,7 @@ export interface Peer<Doc = Y.Doc, Listen = any>
     name: string,
     options?: { readonly signal?: AbortSignal; readonly principal?: string | undefined },
   ): Promise<DocumentHandle<Doc>>;
-  /** Lists one page of documents, ordered by the UTF-8 bytes of their names. */
+  /** Lists one page of documents, ordered by the UTF-8 bytes of their names. Errors: YARROW_PEER_BUSY during the initial sync. */
   documents(options?: ListOptions): DocumentInfo[];
   /**
    * Reads a document and its content. Returns undefined if the name was never written. Yjs does not store the types of
@@ -220,6 +220,12 @@ export interface Peer<Doc = Y.Doc, Listen = any>
    */
   pauseLinks(paused: boolean, peer?: string): Promise<void>;
   /**
+   * Makes a new peer stop waiting for its initial sync, and serve the documents that it has, also after a restart. A
+   * document that it lacks then seems absent, and is merged with one that a user creates under its name. The sync
+   * goes on, and `ready()` still waits for it. Errors: YARROW_CLUSTER_UNDECIDED if the peer does not know its cluster.
+   */
+  skipInitialSync(): Promise<void>;
+  /**
    * Limits the bandwidth to another peer (by id or address), in bytes per second. Undefined removes the limit. The
    * limit survives reconnects but not a restart.
    * Errors: YARROW_LINK_LIMIT, YARROW_LINK_NOT_FOUND, YARROW_CONFIG_INVALID.
@@ -288,8 +294,8 @@ export interface Peer<Doc = Y.Doc, Listen = any>
   /** Listens for an event. Returns a function that removes the listener. */
   on<K extends keyof PeerEvents>(event: K, listener: (value: PeerEvents[K]) => void): () => void;
   /**
-   * Resolves when every hosted space has completed its initial sync, and `catchUp` if that is set. Await it before startup
-   * code reads or seeds documents. An `ephemeral` peer also waits for a sync in each process, for the index that
+   * Resolves when every hosted space has completed its initial sync, and `catchUp` if that is set. Reads wait for the
+   * initial sync by themselves, except for `documents`. An `ephemeral` peer also waits for a sync in each process, for the index that
    * `indexes` or `query` asks for, and until the running consumers have asked their groups. A peer without `peers` needs no
    * sync. There is no timeout unless you give one.
    * Errors: YARROW_TIMEOUT, which says what the peer is waiting for, and YARROW_PEER_CLOSED.

@@ -96,11 +96,13 @@ export interface PeerStatus {
    */
   readonly apart: boolean;
   /**
-   * The stage of a new peer's initial sync, during which browsers wait; undefined afterwards. `searching`: no peer with
+   * The stage of a new peer's initial sync, during which clients and reads wait; undefined afterwards. `searching`: no peer with
    * data is linked yet. `receiving`: data is arriving, and the link's `catchUp` shows the progress. `agreed`: all known
    * peers are linked and are new as well.
    */
   readonly filling: "searching" | "receiving" | "agreed" | undefined;
+  /** Whether the initial sync is incomplete. Unlike `filling`, it stays true after `yarrow link skip-sync`. */
+  readonly unsynced: boolean;
   /** What the `catchUp` option is waiting for, while `state` is `joining`. Undefined if it is off or has ended. */
   readonly catchingUp: CatchingUp | undefined;
   /** Whether two running processes with the same peer id have been seen. */

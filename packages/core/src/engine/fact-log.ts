@@ -62,7 +62,12 @@ const LOG_ENTRIES: { readonly [K in Fact["kind"]]: LogEntry | undefined } = {
   filled: { level: "info", message: "initial sync is complete; accepting clients" },
   "not-filled": {
     level: "warn",
-    message: "found no peer for the initial sync; accepting clients with the local data only",
+    message: "the initial sync is not complete; accepting clients with the local data only",
+  },
+  "filling-stalled": {
+    level: "warn",
+    message:
+      "the initial sync makes no progress, so this peer serves no documents; check its links, or run `yarrow link skip-sync` to serve without the cluster's documents",
   },
   "not-rejoined": {
     level: "warn",

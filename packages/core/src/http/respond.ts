@@ -287,6 +287,7 @@ async function availableTarget(
   const target = await onceStarted(api, () => selectTarget(api, route, scope, spaces));
   const isExempt = route.right === "observe" || OPERATION_OF.get(route) === OPERATIONS.close;
   if (isExempt) return target;
+  target.replica?.assertSynced(OPERATION_OF.get(route)!);
   const { isStalled, refusesUsers } = target.sources;
   const reason = isStalled() ? DISK_STALLED : guard.isPublic && refusesUsers();
   if (!reason) return target;

@@ -126,6 +126,8 @@ export interface Sources extends HostSources {
   readonly members: MemberAdmin;
   /** Makes the checks that precede an operation; see `PeerContext.enter`. */
   readonly enter: (operation: Operation, name: string) => void;
+  /** Errors: YARROW_PEER_BUSY if the operation needs documents that the initial sync has yet to bring. */
+  readonly assertSynced: (operation: Operation) => void;
   /** Waits for the `load` hook, if the peer has one and the name was never written. Errors: YARROW_LOAD_FAILED. */
   readonly load: ((name: string, signal: AbortSignal, edits?: boolean) => Promise<void>) | undefined;
   /** Resolves when the deletions of these names that are under way are committed. Undefined if there are none. */

@@ -203,6 +203,9 @@ export const statusReport: z.ZodType<StatusReport> = z.object({
   ),
   apart: z.boolean(),
   filling: z.enum(["searching", "receiving", "agreed"]).nullable(),
+  unsynced: z
+    .boolean()
+    .describe("Whether the initial sync is incomplete, even if the peer has stopped waiting for it."),
   problems: list(
     z.object({
       part: z.string() as unknown as z.ZodType<PeerStatus["problems"][number]["part"]>,

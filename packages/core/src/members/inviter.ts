@@ -16,10 +16,12 @@ export interface DialSettings {
 export function addressesToDial(
   { peers, discovery }: DialSettings,
   members: Members,
-  store: Pick<Store, "listAddresses">,
+  store: Pick<Store, "listAddresses" | "readPhase">,
 ): readonly string[] {
   const { inviter } = members;
   if (peers.length > 0 || inviter === undefined) return peers;
+  // A peer without configured addresses would stop waiting for its initial sync.
+  if (store.readPhase() === "filling") return [inviter];
   return discovery && !members.isApplying && storedAddresses(store).length > 0 ? peers : [inviter];
 }
 

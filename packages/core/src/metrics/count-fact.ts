@@ -25,6 +25,7 @@ const PLAIN = {
 const START = [
   "filled",
   "not-filled",
+  "filling-stalled",
   "not-rejoined",
   "cluster-started",
   "cluster-not-started",

@@ -32,7 +32,8 @@ export function afterDeletions(
   });
 }
 
-function changesOf(operation: Operation, args: readonly unknown[]): Changes {
+/** The names that a write changes. */
+export function changesOf(operation: Operation, args: readonly unknown[]): Changes {
   if (operation === OPERATIONS.writeRecords) {
     const records = args[0] as readonly unknown[];
     const written = namesOf(records);

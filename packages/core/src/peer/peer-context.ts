@@ -2,6 +2,7 @@
 import type { InternalPeer } from "../api/internal.ts";
 import type { PeerEvents } from "../api/peer.ts";
 import type { Arrival } from "./peer-arrival.ts";
+import type { SyncWait } from "./sync-wait.ts";
 import type { PeerParts, PeerServices } from "./peer-services.ts";
 import type { Operation } from "../scopes/operations.ts";
 import type { Frontend } from "../server/frontend.ts";
@@ -17,6 +18,7 @@ export interface PeerContext {
   readonly services: PeerServices;
   readonly peer: InternalPeer;
   readonly arrival: Arrival;
+  readonly syncWait: SyncWait;
   readonly frontend: Frontend;
   readonly lifecycle: Lifecycle;
   /** Whether the store is closed. */

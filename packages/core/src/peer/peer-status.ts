@@ -72,6 +72,7 @@ function describe(running: PeerContext, status: ReplicaStatus): PeerStatus {
     paused: status.paused,
     apart: status.apart,
     filling: status.filling,
+    unsynced: !parts.replica.initialSync.isComplete,
     catchingUp: status.catchingUp,
     duplicateIdentity: status.duplicateIdentity,
     merged: status.merged,

@@ -25,6 +25,7 @@ import { checkPeerName } from "../members/peer-names.ts";
 import { PeerServices } from "./peer-services.ts";
 import type { Lifecycle, PeerContext } from "./peer-context.ts";
 import type { PeerParts } from "./peer-services.ts";
+import { SyncWait } from "./sync-wait.ts";
 import type { Operation } from "../scopes/operations.ts";
 import { registerPeer } from "../settling/replicas.ts";
 
@@ -34,6 +35,7 @@ export class RunningPeer implements PeerContext {
   readonly peer: InternalPeer;
   readonly frontend: Frontend;
   readonly arrival: Arrival = new Arrival(this);
+  readonly syncWait: SyncWait = new SyncWait(this);
   readonly #handOvers: HandOvers;
   readonly #watches: (() => void)[];
   #lifecycle: Lifecycle = "starting";

@@ -74,6 +74,7 @@ const SIGNATURES: Readonly<Record<CheckedMethod, Signature>> = {
   compact: writes(0),
   setRole: writes(1),
   pauseLinks: writes(2),
+  skipInitialSync: writes(0),
   ready: reads(0, ...WAIT),
   waitUntilFresh: reads(0, ...WAIT, "maxLagMs"),
   rebuildProjection: writes(0),

@@ -36,6 +36,15 @@ export interface Operation {
   readonly deletes?: true;
   /** The operation would start a new document under a deleted name, so a row that has returned is loaded first. */
   readonly edits?: true;
+  /** The method returns an async iterable, whose first step can wait. */
+  readonly isIterable?: true;
+  /**
+   * The method says nothing about which documents exist, so it runs during the initial sync. A write does so only
+   * without a condition. All other operations that {@link needsDocuments} wait for it; see `peer/sync-wait.ts`.
+   */
+  readonly skipsSync?: true;
+  /** The operation reads documents, although its scope is `replica`. */
+  readonly readsDocuments?: true;
   /** The position of the options that hold `prefix`. */
   readonly optionsAt?: number;
   /** Those options may hold the `name` of one document instead. */
@@ -57,10 +66,11 @@ export const OPERATIONS = {
     scope: "name",
     writes: true,
     edits: true,
+    skipsSync: true,
     routes: ["PUT /documents/{name}", "PATCH /documents/{name}", "POST /stream/{name}", "PUT /import/{name}"],
   },
   seed: { scope: "name", writes: true, skipsLoad: true },
-  importUpdate: { scope: "name", writes: true, skipsLoad: true },
+  importUpdate: { scope: "name", skipsSync: true, writes: true, skipsLoad: true },
   importState: { scope: "name", writes: true, skipsLoad: true, routes: ["POST /import/{name}"] },
   delete: { scope: "name", writes: true, deletes: true, skipsLoad: true, routes: ["DELETE /documents/{name}"] },
   erase: { scope: "name", writes: true, deletes: true, skipsLoad: true, routes: ["POST /erase/{name}"] },
@@ -83,30 +93,37 @@ export const OPERATIONS = {
   restoreConflict: { scope: "name", writes: true, skipsLoad: true, routes: ["POST /conflicts/{name}"] },
   dismissConflict: { scope: "name", writes: true, skipsLoad: true, routes: ["DELETE /conflicts/{name}"] },
   authors: { scope: "name", routes: ["GET /authors/{name}"] },
-  broadcastStateless: { scope: "name", skipsLoad: true, isSync: true, isBestEffort: true },
+  broadcastStateless: { scope: "name", skipsSync: true, skipsLoad: true, isSync: true, isBestEffort: true },
   release: { scope: "stored-name", routes: ["POST /quarantine/{name}"] },
   waitFor: { scope: "token", routes: ["POST /wait"] },
 
   // A host also lists documents across replicas; see `spaces/list-documents.ts`.
   documents: { scope: "prefix", optionsAt: 0, isSync: true, routes: ["GET /documents"] },
-  changes: { scope: "prefix", optionsAt: 0, isSync: true, routes: ["GET /changes"] },
+  changes: { scope: "prefix", skipsSync: true, optionsAt: 0, isSync: true, routes: ["GET /changes"] },
   search: { scope: "prefix", optionsAt: 1, routes: ["GET /search"] },
-  records: { scope: "prefix", optionsAt: 0, isSync: true, routes: ["GET /records", "POST /records/find"] },
+  records: {
+    scope: "prefix",
+    optionsAt: 0,
+    isSync: true,
+    isIterable: true,
+    routes: ["GET /records", "POST /records/find"],
+  },
   // The method has no prefix, so a host chooses by the names of the records.
-  writeRecords: { scope: "prefix", writes: true, routes: ["POST /records"] },
+  writeRecords: { scope: "prefix", skipsSync: true, writes: true, routes: ["POST /records"] },
   conflicts: { scope: "prefix", optionsAt: 0, takesName: true, routes: ["GET /conflicts"] },
   dismissConflicts: { scope: "prefix", optionsAt: 0, routes: ["DELETE /conflicts"] },
-  consume: { scope: "prefix", optionsAt: 2 },
+  consume: { scope: "prefix", skipsSync: true, optionsAt: 2 },
 
   verify: { scope: "replica", combine: combineVerified, routes: ["POST /verify"] },
   compact: { scope: "replica", combine: combineCompacted, routes: ["POST /compact"] },
   setRole: { scope: "replica", combine: combineNothing, routes: ["PUT /role"] },
   pauseLinks: { scope: "replica", combine: combineNothing, routes: ["POST /links/pause", "POST /links/resume"] },
+  skipInitialSync: { scope: "replica", combine: combineNothing, routes: ["POST /links/skip-sync"] },
   waitUntilFresh: { scope: "replica", combine: combineNothing },
   rebuildProjection: { scope: "replica", combine: combineNothing, isSync: true, routes: ["POST /query/rebuild"] },
   quarantined: { scope: "replica", combine: combineLists, isSync: true, routes: ["GET /quarantine"] },
   backup: { scope: "replica", routes: ["POST /backup", "GET /backup/{name}"] },
-  query: { scope: "replica", routes: ["POST /query"] },
+  query: { scope: "replica", readsDocuments: true, routes: ["POST /query"] },
   limitLink: { scope: "replica", routes: ["POST /links/limit"] },
   forgetPeer: { scope: "replica", routes: ["POST /links/forget"] },
   cursor: { scope: "replica", isSync: true },
@@ -182,6 +199,11 @@ export function createRoutedMethods(
     return [method, operation.isSync ? run : async (...args: unknown[]) => run(...args)];
   });
   return Object.fromEntries(methods) as Pick<Peer, RoutedMethod>;
+}
+
+/** Whether the operation reads or writes documents, which a peer lacks during its initial sync. */
+export function needsDocuments({ scope, readsDocuments }: Operation): boolean {
+  return scope === "name" || scope === "prefix" || readsDocuments === true;
 }
 
 /** The documents in the arguments of a method whose scope is `name`. */

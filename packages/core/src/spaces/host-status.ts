@@ -50,6 +50,7 @@ const NO_SET = {
   paused: false,
   apart: false,
   filling: undefined,
+  unsynced: false,
   catchingUp: undefined,
   duplicateIdentity: false,
   merged: [],

@@ -1,7 +1,6 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import * as Y from "yjs";
 import { LONG } from "@yarrow/testing/rounds";
 import { readAdminToken } from "../../src/http/admin-token.ts";
 import { restoreBackup } from "../../src/index.ts";
@@ -18,8 +17,6 @@ import {
   startReady,
   statusOf,
 } from "./instances.ts";
-
-const GIVES_UP = { limits: { fillAloneMs: 50 } };
 
 async function startPaused(options) {
   const old = await start([], options);
@@ -50,14 +47,14 @@ describe("ready", () => {
 
   it("[FIL7] giving up is not completing: not after a restart, and not for those that sync with that peer", async () => {
     const old = await startPaused();
-    const first = await start([old], GIVES_UP);
-    await until(() => first.status().state === "ready");
+    const first = await start([old]);
+    await first.skipInitialSync();
     await first.close();
     const again = await start([old], { data: first.data });
     const lasting = await start([again]);
-    const instance = await start([again], { ephemeral: PATIENT, ...GIVES_UP });
-    await until(() => lasting.status().state === "ready" && instance.status().links.some(({ equal }) => equal));
-    expect([again, instance].map((one) => one.status().state)).toEqual(["ready", "joining"]);
+    const instance = await start([again], { ephemeral: PATIENT });
+    await until(() => [lasting, instance].every((one) => one.status().links.some(({ equal }) => equal)));
+    expect([again, lasting, instance].map((one) => one.status().state)).toEqual(["ready", "joining", "joining"]);
     for (const one of [again, lasting, instance]) expect(await awaitedBy(one)).toContain("initial sync");
 
     await old.pauseLinks(false);
@@ -72,8 +69,8 @@ describe("ready", () => {
   it.each([false, BRIEF])(
     "[FIL3, FIL7] new peers start a cluster although one came much earlier (%o)",
     async (ephemeral) => {
-      const first = await start([NOWHERE], { ...GIVES_UP, ephemeral });
-      if (!ephemeral) await until(() => first.status().state === "ready");
+      const first = await start([NOWHERE], { ephemeral });
+      if (!ephemeral) await first.skipInitialSync();
       await put(first, "early");
       const second = await start([first], { advertise: [NOWHERE], ephemeral });
       await Promise.all([first.ready(), second.ready()]);
@@ -81,20 +78,12 @@ describe("ready", () => {
     },
   );
 
-  it("[FIL8] calls that rely on absence warn once, and so does a close with writes that no peer has", async () => {
-    const [seeding, expecting] = await Promise.all([start([NOWHERE]), start([NOWHERE])]);
-    const template = new Y.Doc();
-    template.getText("body").insert(0, "Welcome");
-    for (const name of ["a", "b"]) {
-      await seeding.seed(name, template);
-      await expecting.write(name, { name }, { format: "json", expects: "" });
-    }
-    const [alone, idle] = await Promise.all([start(), start([NOWHERE])]);
-    await alone.seed("a", template);
-    const all = [seeding, expecting, alone, idle];
+  it("[FIL8] a close with writes that no peer has warns", async () => {
+    const all = await Promise.all([start([NOWHERE]), start(), start([NOWHERE])]);
+    for (const writing of all.slice(0, 2)) await put(writing, "a");
     await Promise.all(all.map((one) => one.close()));
-    for (const text of ["await peer.ready()", "without having linked"])
-      expect(all.map(({ warnings }) => warnings.filter((line) => line.includes(text)).length)).toEqual([1, 1, 0, 0]);
+    const counts = all.map(({ warnings }) => warnings.filter((line) => line.includes("without having linked")).length);
+    expect(counts).toEqual([1, 0, 0]);
   });
 
   it("[FIL9] the first scheduled backup has the documents, and history does not deny an older one", async () => {
@@ -122,7 +111,7 @@ describe("an ephemeral peer that arrives", () => {
       const statuses = () => Promise.all(paths.map((path) => statusOf(next, path)));
       expect(await statuses()).toEqual([200, 503, 503, 503]);
       const headers = { authorization: `Bearer ${readAdminToken(next.data)}` };
-      expect((await fetch(`${next.adminUrl}/documents`, { headers })).status).toBe(200);
+      expect((await fetch(`${next.adminUrl}/links`, { headers })).status).toBe(200);
       await old.pauseLinks(false);
       await next.ready();
       expect(await statuses()).toEqual([200, 200, 200, 200]);

@@ -140,9 +140,10 @@ it.each([undefined, { shop: {} }])(
 
 it.each([
   ["a follower", [], { role: "follower" }],
-  ["a writer that has given up its initial sync", [NOWHERE], { limits: { fillAloneMs: 50 } }],
+  ["a writer that has given up its initial sync", [NOWHERE], {}],
 ])("[EPH5, EPH7] %s confirms nothing, and the folder is released whole", async (_, peers, options) => {
   const other = await start(peers, options);
+  await other.skipInitialSync();
   const instance = await start([other], { ephemeral: BRIEF });
   await put(instance, "order");
   await until(() => namesAt(other).length === 1);

@@ -211,7 +211,7 @@ describe("a user limited to one prefix", () => {
 
   it("is not shown paths or addresses by an erasure", LONG, async () => {
     const { peer, ask, put } = await start({ peers: ["ws://127.0.0.1:1"], cluster: "c" });
-    await until(() => peer.status().state === "ready");
+    await peer.skipInitialSync();
     await put("team/a", "x");
     await peer.backup(join(temporaryFolder(), "backup.db"));
     expect(await (await ask("ann", "POST", "/erase/team/a")).json()).toEqual({

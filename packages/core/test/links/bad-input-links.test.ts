@@ -128,9 +128,9 @@ describe("links", () => {
 
   it("peers of two clusters stay apart, and each keeps its own", async () => {
     const { peer, honest } = await startPair();
-    const limits = { fillAloneMs: 0 };
-    const stranger = await startPeer({ cluster: "strangers", peers: [peer.url ?? ""], limits });
+    const stranger = await startPeer({ cluster: "strangers", peers: [peer.url ?? ""] });
     const refusals = refusalsOf(stranger);
+    await stranger.skipInitialSync();
     const strangers = await HonestClients.connect(stranger, "shared");
     await honest.during(() => strangers.during(() => until(() => refusals.includes("YARROW_CLUSTER_MISMATCH"))));
     expect(stranger.status().links.filter(({ state }) => state === "open")).toEqual([]);

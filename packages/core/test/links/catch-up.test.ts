@@ -164,7 +164,8 @@ describe("catch-up", () => {
   it("[POD5] does not take an empty peer outside the release for the pods' data", async () => {
     publish(0, 1);
     const a = await startPod(0, { limits: SOON });
-    const outsider = await startPeer({ key, cluster: "pods", peers: [a.url], limits: { fillAloneMs: 1 } });
+    const outsider = await startPeer({ key, cluster: "pods", peers: [a.url] });
+    await outsider.skipInitialSync();
     await until(() => isReady(outsider) && a.status().links.some(({ equal }) => equal));
     await until(() => a.facts.includes("catch-up-overdue"));
     expect(a.status().filling).toBeDefined();

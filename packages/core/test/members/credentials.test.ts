@@ -78,6 +78,7 @@ describe("peers with a list", () => {
     const b = await startPeer({ data: folderB, cluster: "test", trust, peers: [a.url!] });
     await until(() => linked(a) && linked(b));
     const stranger = await startPeer({ data: folderC, cluster: "test", peers: [a.url!] });
+    await stranger.skipInitialSync();
     await using note = await stranger.open("n");
     note.doc.getText("t").insert(0, "from a stranger");
     await until(() => log.some(({ fields }) => fields["code"] === "YARROW_CREDENTIAL_REFUSED"));

@@ -70,6 +70,7 @@ describe("a shared key", () => {
     const options = { key: newKey(), cluster: CLUSTER, insecure: true, insecureLinks: true };
     const target = await startPeer({ cluster: CLUSTER, ...theirs() });
     const pod = await startPeer({ ...options, peers: [target.url] });
+    await pod.skipInitialSync();
     await write(pod, "private");
     const caller = await startPeer({ cluster: CLUSTER, ...theirs(), peers: [pod.url] });
     for (const peer of [pod, caller]) expect(await refusalAt(peer)).toContain("does not have this peer's key");

@@ -47,6 +47,7 @@ export async function makeSites(): Promise<Sites> {
   const shared = new Map<string, string>();
   const linked = async (change: () => Promise<unknown>): Promise<void> => {
     const peer = await createPeer({ ...OPTIONS, data: shop, peers: [officePeer.url] });
+    await peer.ready();
     await change();
     while (peer.status().root !== officePeer.status().root) await peer.verify();
     await peer.compact();

@@ -18,7 +18,7 @@ const EXEMPT = {
   "must always be possible": ["erase"],
   "write only what the application itself has stored": ["flush", "reset"],
   "operate the peer": `release verify compact setRole pauseLinks waitUntilFresh rebuildProjection quarantined backup
-    limitLink forgetPeer status ready metrics recheck space setSpaces on close links members monitor`.split(
+    limitLink forgetPeer skipInitialSync status ready metrics recheck space setSpaces on close links members monitor`.split(
     /\s+/,
   ),
   "pass on requests and sessions": ["handleUpgrade", "handleRequest", "fetch"],

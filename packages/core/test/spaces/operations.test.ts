@@ -197,6 +197,12 @@ const EVERYWHERE = {
     host.rebuildProjection();
     expect(replicas.map((one) => one.status().query.state)).not.toContain("idle");
   },
+  skipInitialSync: async (host, replicas) => {
+    const skipped = [];
+    for (const [index, one] of replicas.entries()) one.skipInitialSync = async () => void skipped.push(SPACES[index]);
+    await host.skipInitialSync();
+    expect(skipped).toEqual(SPACES);
+  },
   quarantined: async (host, replicas) => {
     for (const [index, one] of replicas.entries()) one.quarantined = () => [{ name: SPACES[index] }];
     expect(host.quarantined().map(({ name }) => name)).toEqual(SPACES);

@@ -73,6 +73,11 @@ export class ConfiguredPeers {
     return unmet.length > 0 && unmet.every((target) => target.repeats >= LOOKS_ENOUGH && this.#declines(target));
   }
 
+  /** Whether this peer advertises every address as its own, so that no other can appear there. */
+  get areOwn(): boolean {
+    return this.exist && this.#targets().every(({ url }) => this.#parts.addresses.includes(url));
+  }
+
   get leadOnlyHere(): boolean {
     return this.exist && this.#targets().every(({ trouble }) => trouble?.code === "YARROW_LINK_SELF");
   }

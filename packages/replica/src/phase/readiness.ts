@@ -120,6 +120,11 @@ export class Readiness {
     return isSettled && this.#expected().every(({ processId }) => this.#isHere(processId));
   }
 
+  /** Stops waiting, because the operator has skipped the initial sync. */
+  end(): void {
+    this.#isWaiting = false;
+  }
+
   /** Call after `Filling.wake`. */
   wake(now: number): void {
     if (!this.#isWaiting) return;

@@ -53,6 +53,14 @@ export class Rejoin {
     return this.#state === "new" || this.#state === "kept";
   }
 
+  get holdsNewFolder(): boolean {
+    return this.#state === "new";
+  }
+
+  admitUsers(): void {
+    if (this.holdsUsers) this.#state = "overdue";
+  }
+
   /** Ends the wait, because this peer has started the cluster. */
   end(): void {
     this.#state = "over";

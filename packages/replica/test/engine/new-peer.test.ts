@@ -89,8 +89,6 @@ describe("[FIL1] a new peer with peer addresses", () => {
     cluster.run(100);
     expect(peer.replica.notYet()).toContain("new");
     expect(handle.take().answers).toBe(1);
-    cluster.run(10_000);
-    expect(peer.replica.notYet()).toBeUndefined();
   });
 });
 
@@ -180,17 +178,62 @@ describe("[FIL3] new peers that know only each other finish their initial sync w
   });
 });
 
-describe("[FIL4] the wait for the initial sync is bounded", () => {
-  it("ten seconds without a reachable synced peer, and a peer that has served keeps serving", () => {
+describe("[FIL4] the wait for the initial sync has no time limit", () => {
+  const skip = (cluster: Cluster, peer: Peer): void => {
+    cluster.step(peer, { type: "skip-initial-sync" });
+    cluster.run(100);
+  };
+
+  it("without a reachable peer, until the operator ends it; a peer that has served keeps serving", () => {
     const cluster = new Cluster();
     const peer = startNew(cluster, { peers: ["ws://nobody:1"] });
-    const waited = cluster.until(() => !waits(cluster, peer), 11_000);
-    expect(waited).toBeGreaterThanOrEqual(10_000);
-    expect(endOf(peer)).toBe("alone");
+    cluster.run(120_000);
+    expect(peer.replica.initialSync.lacksDocuments).toBe(true);
+    expect(peer.facts("filling-stalled")).toMatchObject([{ ms: 10_000 }]);
+    skip(cluster, peer);
+    expect(endOf(peer)).toBe("skipped");
+    cluster.remove(peer);
+    const again = startNew(cluster, { peers: ["ws://nobody:1"], store: peer.store });
+    expect(again.replica.initialSync).toMatchObject({ isNew: false, lacksDocuments: false, isComplete: false });
+  });
+
+  it("[FIL7] beside a peer that has stopped waiting, until that one has synced", () => {
+    const cluster = new Cluster();
+    const site = startNew(cluster, { peers: ["ws://office:1"] });
+    skip(cluster, site);
+    const till = startNew(cluster, { peers: [site.url], discovery: false });
+    cluster.run(120_000);
+    expect([site, till].map((peer) => waits(cluster, peer))).toEqual([false, true]);
+    filled(cluster, ["n"], { url: "ws://office:1" });
+    cluster.until(() => !waits(cluster, till), 120_000);
+    expect(textOf(till, "n", cluster.now)).toBe("n");
+  });
+
+  it.each([
+    ["none", []],
+    ["its own", ["ws://one:1"]],
+    ["a name for itself", ["ws://name:1"]],
+  ])("but a peer whose address list is %s does not wait", (_, peers) => {
+    const cluster = new Cluster();
+    cluster.names.set("ws://name:1", () => peer);
+    const peer: Peer = startNew(cluster, { url: "ws://one:1", peers });
+    expect(cluster.until(() => !waits(cluster, peer), 10_000)).toBeLessThan(3_000);
     expect(peer.store.readPhase()).toBeUndefined();
   });
 
-  it("but a peer without a cluster starts waiting when it joins one, and never serves a partial set", () => {
+  it("for new peers of which one starts much later, under names that they do not advertise", () => {
+    const cluster = new Cluster();
+    const names = ["ws://a:1", "ws://b:1"];
+    const peers: Peer[] = [];
+    names.forEach((name, index) => cluster.names.set(name, () => peers[index]));
+    peers.push(startNew(cluster, { peers: names, reachable: false }));
+    cluster.run(120_000);
+    expect(waits(cluster, peers[0]!)).toBe(true);
+    peers.push(startNew(cluster, { peers: names, reachable: false }));
+    cluster.until(() => peers.every(({ replica }) => replica.initialSync.isComplete), 3_000);
+  });
+
+  it("for a peer without a cluster, which never serves a partial set", () => {
     const cluster = new Cluster();
     const full = filled(cluster);
     cluster.remove(full);
@@ -206,19 +249,19 @@ describe("[FIL4] the wait for the initial sync is bounded", () => {
     expect(all.map((peer) => textOf(peer, "n", cluster.now))).toEqual(["n", "n", "n"]);
   });
 
-  it("a minute with a linked peer that sends nothing", () => {
+  it("with a linked peer that sends nothing", () => {
     const cluster = new Cluster();
     const full = filled(cluster);
     // Its beats and pings come, and no answer.
     cluster.loses = ({ from, messages }) =>
       from === full && messages().some(({ type }) => type === "stream" || type === "nodes" || type === "documents");
     const peer = startNew(cluster, { peers: [full.url] });
-    const waited = cluster.until(() => !waits(cluster, peer), 70_000);
-    expect(waited).toBeGreaterThanOrEqual(60_000);
-    expect(endOf(peer)).toBe("stuck");
+    cluster.run(120_000);
+    expect(waits(cluster, peer)).toBe(true);
+    expect(peer.facts("filling-stalled")).toHaveLength(1);
   });
 
-  it("continues while data keeps arriving, and progress is reported", () => {
+  it("while data keeps arriving, and progress is reported", () => {
     const cluster = new Cluster();
     const names = Array.from({ length: 400 }, (_, i) => `n${i}`);
     const config = { sliceDocumentsMin: 16, sliceDocumentsMax: 32, leafDocumentsMax: 4 };
@@ -235,6 +278,7 @@ describe("[FIL4] the wait for the initial sync is bounded", () => {
       seen.push(peer.replica.status(cluster.now).links[0]?.catchUp?.documents ?? 0);
       cluster.flow();
       cluster.run(450);
+      expect(cluster.now - peer.replica.initialSync.progressedAt).toBeLessThanOrEqual(450);
     }
     expect(seen).toEqual([...new Set(seen)].sort((a, b) => a - b));
     cluster.until(() => !waits(cluster, peer), 10_000);

@@ -37,6 +37,7 @@ export class Group implements AsyncDisposable {
       return PeerProcess.start({ data, port, peers, cluster: CLUSTER, words: ["--config", group.config, ...flags] });
     });
     group.peers.push(...(await Promise.all(started)));
+    for (const peer of group.peers) await peer.synced();
     return group;
   }
 

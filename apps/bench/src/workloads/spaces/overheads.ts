@@ -187,7 +187,8 @@ async function untilSettled(peers: readonly PeerProcess[], conflicts = 0): Promi
     const isSearching = statuses
       .flatMap(({ background = [] }) => background)
       .some((one) => one.startsWith("conflicts"));
-    return !isSearching && statuses.every((one) => one.root === statuses[0]!.root && one.conflicts === conflicts);
+    if (isSearching || statuses.some(({ filling }) => filling)) return false;
+    return statuses.every((one) => one.root === statuses[0]!.root && one.conflicts === conflicts);
   };
   await waitUntil(isSettled, { timeoutMs: WAIT_MS, describe: () => `equal peers with ${conflicts} conflicts` });
 }

@@ -182,6 +182,16 @@ export const maintenanceRoutes = {
     },
   }),
 
+  "POST /links/skip-sync": hostRoute({
+    summary: "Stop waiting for the initial sync, and serve the documents that this peer has",
+    right: "operate",
+    result: nothing,
+    handle: async ({ peer }) => {
+      await peer.skipInitialSync();
+      return null;
+    },
+  }),
+
   "POST /links/limit": route({
     summary: "Limit how fast this peer sends to another",
     right: "operate",

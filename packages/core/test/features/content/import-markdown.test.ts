@@ -40,7 +40,7 @@ it("[MOV18] needs the right to write, and a peer that has finished its initial s
   await peer.pauseLinks(true);
   const joining = await startPeer({ authorize, cluster: "pages", peers: [peer.url] });
   expect(await put(joining, "page")).toMatchObject({ status: 503, code: "YARROW_PEER_BUSY" });
-  expect([peer.documents(), joining.documents()]).toEqual([[], []]);
+  expect([peer, joining].map((one) => one.status().documents.alive)).toEqual([0, 0]);
 });
 
 it("[MOV23] plain text beside front matter is read and written over HTTP without a root", async () => {

@@ -206,6 +206,7 @@ describe("[ROW6] a row with a view counter is removed late, and logged,", () => 
   test.each(["afterLoad", "beforeStore"])("by another peer after a failure %s", LONG, async (hook) => {
     const { table, peer, log, removedLate } = await start();
     const relay = await startPeer({ peers: [peer.url] });
+    await relay.ready();
     table[hook] = fail;
     await peer.erase("page");
     await until(() => relay.status().root === peer.status().root);
