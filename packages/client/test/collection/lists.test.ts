@@ -1,5 +1,5 @@
 /** Several lists of one client, their order, and when they publish. */
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { LONG } from "@yarrow/testing/rounds";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 import { startPeer, until } from "@yarrow/core/test/peers.ts";
@@ -212,12 +212,10 @@ describe("sort", () => {
     }
   });
 
-  it("[COL56] an invalid one warns once and is ignored", async () => {
+  it("[COL56] an invalid one is refused", async () => {
     const { client } = await loadPumps([await startBoard(2)]);
-    const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
-    onTestFinished(() => warn.mockRestore());
-    const orders = ["-column", "-a..b", "-a..b", ["column"]].map((sort) => collection(client, "pumps/", { sort }));
-    expect(orders.map(({ state }) => state.records[0].name)).toEqual(["pumps/1", "pumps/0", "pumps/0", "pumps/0"]);
-    expect(warn.mock.calls).toEqual([[expect.stringContaining("a..b")], [expect.stringContaining("one field")]]);
+    const refusal = expect.objectContaining({ code: "invalid", message: expect.stringMatching(/"(sort|fold)"/) });
+    for (const options of [{ sort: "-a..b" }, { sort: ["column"] }, { fold: true }, { sort: "column", fold: "yes" }])
+      expect(() => collection(client, "pumps/", options)).toThrow(refusal);
   });
 });

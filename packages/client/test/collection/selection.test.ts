@@ -107,14 +107,11 @@ describe("reading", () => {
     expect([response.status, (await response.json()).error]).toEqual([400, expect.stringContaining("$like")]);
   });
 
-  it("[COL35] warns once of an unknown option, and ignores it", async () => {
-    const client = startClient({ peers: [(await startSite()).url], token: "ann" });
-    const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
-    onTestFinished(() => warn.mockRestore());
-    const lists = [OPEN, { ...OPEN, where: DONE }].map((options) => collection(client, "pumps/", options));
-    await until(() => lists.every(({ state }) => state.loaded));
-    expect(lists.map(({ state }) => state.records.length)).toEqual([3, 1]);
-    expect(warn.mock.calls).toEqual([[expect.stringContaining('no option "status"')]]);
+  it("[COL35] refuses an unknown option", () => {
+    const client = startClient({ peers: ["ws://127.0.0.1:1"], token: "ann" });
+    const refusal = { code: "invalid", message: expect.stringContaining('no option "status"') };
+    for (const options of [OPEN, { ...OPEN, where: DONE }])
+      expect(() => collection(client, "pumps/", options)).toThrow(expect.objectContaining(refusal));
   });
 
   it.each([0, 1, "title"])("[COL35] refuses %j as its options", (options) => {
