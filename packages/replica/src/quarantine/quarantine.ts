@@ -18,8 +18,6 @@ import type { Store } from "../store.ts";
 import { checkDocument } from "../verification/local-check.ts";
 import type { RecordCheck } from "../verification/record-check.ts";
 
-/** Maximum number of damaged documents listed. The rest are only counted. */
-const QUARANTINE_LISTED_MAX = 1_000;
 const LOSS_ACCEPTED = { outcome: "released", detail: "its content is lost, so it is now empty" } as const;
 const EDITS_ACCEPTED = {
   outcome: "released",
@@ -68,7 +66,7 @@ export class Quarantine {
     const failed = isolation.list(now);
     const names = new Set(failed.map(({ name }) => name));
     const healing = links.open().some(({ feedsUs }) => feedsUs) ? "comparing" : "waiting";
-    const damaged = store.listQuarantined(QUARANTINE_LISTED_MAX).filter((name) => !names.has(name));
+    const damaged = store.listQuarantined(Number.MAX_SAFE_INTEGER).filter((name) => !names.has(name));
     return [
       ...failed.map(
         ({ name, sinceMs, untilMs, detail }) =>
