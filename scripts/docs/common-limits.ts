@@ -25,7 +25,7 @@ export const COMMON_LIMITS: Readonly<Record<string, readonly (readonly [what: st
       "{UPDATE_CLIENTS_MAX} with content in one update, {STATE_VECTOR_CLIENTS_MAX} in a state vector, {FENCE_IDS_MAX} in a name's deleted incarnations",
     ],
     ["Characters or elements that one Yjs client writes", "{CLOCK_MAX}"],
-    ["Documents in one page", "{DOCUMENTS_PAGE_MAX} ({DOCUMENTS_PAGE} by default)"],
+    ["Documents in one page", "{DOCUMENTS_PAGE_MAX} ({DOCUMENTS_PAGE} by default over HTTP)"],
     ["History entries in one page", "{HISTORY_PAGE_MAX} ({HISTORY_PAGE} by default)"],
     ["Size of a consistency token, before encoding", "{token.ts:TOKEN_BYTES_MAX}"],
   ],

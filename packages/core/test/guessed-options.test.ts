@@ -1,5 +1,6 @@
 /** Goes through the table of operations with options and parameters that they do not have. */
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { describe, expect, it } from "vitest";
+import * as core from "../src/index.ts";
 import { OPERATIONS, OTHER_OPERATIONS } from "../src/scopes/operations.ts";
 import { startPeer, temporaryFolder } from "./peers.ts";
 import { ask, put, textOf, updateOf } from "./spaces/hosts.ts";
@@ -51,12 +52,6 @@ const WRITES = {
   revoke: [],
 };
 
-function warnings() {
-  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
-  onTestFinished(() => warn.mockRestore());
-  return () => warn.mock.calls.map(([message]) => message);
-}
-
 describe.each([
   ["a peer", {}, ""],
   ["a peer with spaces", { spaces: { one: {} } }, "&space=one"],
@@ -68,11 +63,11 @@ describe.each([
     return { peer, data, before: peer.documents({ deleted: true }) };
   }
 
-  it("[OPT1] honours or refuses dryRun in every method that writes", async () => {
+  it("[OPT1, OPT2] refuses an unknown option in every method that writes, and honours or refuses dryRun", async () => {
     const { peer, before } = await start();
     for (const method of Object.keys(OPERATIONS).filter((one) => one !== "write" && !READS.includes(one)))
-      for (const option of ["dryRun", "dry_run"]) {
-        const refusal = { ...INVALID, message: `peer.${method} has no option "${option}"; nothing was changed` };
+      for (const option of ["dryRun", "ifMatch"]) {
+        const refusal = { ...INVALID, message: `peer.${method} has no option "${option}"` };
         await expect(async () => peer[method](...WRITES[method], { [option]: true })).rejects.toMatchObject(refusal);
       }
     expect(await peer.write(NAME, "new", { ...TEXT, dryRun: true })).toMatchObject({ content: "new" });
@@ -102,23 +97,37 @@ describe.each([
     expect(peer.documents({ deleted: true })).toEqual(before);
   });
 
-  it("[OPT1] refuses dryRun in the body of a write that takes no body", async () => {
+  it("[OPT2] refuses a body or a condition that a write does not take", async () => {
     const { peer, data, before } = await start();
     const send = (method, route, body) =>
       ask(data, method, `/${route}/${NAME}`, { body, headers: { "content-length": String(body.length) } });
-    expect((await send("POST", "erase", '{"dryRun":true}')).text).toContain("no dry run");
-    expect((await send("DELETE", "documents", '{"dry_run":1}')).text).toContain("no dry run");
+    for (const body of ['{"dryRun":true}', `{"expects":"${"0".repeat(32)}"}`, "dryRun=1"]) {
+      expect((await send("POST", "erase", body)).text).toContain("takes no body");
+      expect((await send("DELETE", "documents", body)).text).toContain("takes no body");
+    }
+    expect((await ask(data, "DELETE", `/documents/${NAME}?expects=0`)).text).toContain("unknown parameter expects");
+    const deletion = { body: { records: [{ name: NAME, delete: true }] }, headers: { "if-match": '"0"' } };
+    expect((await ask(data, "POST", "/records?prefix=one/", deletion)).text).toContain("cannot check If-Match");
     expect(peer.documents({ deleted: true })).toEqual(before);
-    for (const body of ['{"dryRun":false}', "null", "not JSON"]) {
+    for (const body of ["{}", "null"]) {
       await put(peer, NAME, "old");
       expect((await send("DELETE", "documents", body)).status).toBe(200);
     }
   });
 
-  it("[OPT2] refuses a string in place of options that select documents", async () => {
-    const { peer } = await start();
-    for (const method of ["records", "documents", "changes", "conflicts", "dismissConflicts", "revoke"])
+  it("[OPT2] refuses a value in place of options, and an unknown option of a read, the past or a handle", async () => {
+    const { peer, before } = await start();
+    for (const method of ["records", "documents", "changes", "conflicts", "dismissConflicts", "revoke"]) {
       await expect(async () => peer[method]("one/")).rejects.toThrow(`peer.${method} takes no string`);
+      await expect(async () => peer[method]({ filter: {} })).rejects.toThrow(`peer.${method} has no option "filter"`);
+    }
+    await expect(peer.delete(NAME, "0".repeat(32))).rejects.toThrow("peer.delete takes no string");
+    await expect(peer.delete(NAME, Object.create({ ifMatch: "0" }))).rejects.toThrow('has no option "ifMatch"');
+    await expect(peer.at(Date.now()).documents({ filter: {} })).rejects.toThrow('has no option "filter"');
+    await expect(peer.at(Date.now()).open(NAME, { root: "body" })).rejects.toThrow('has no option "root"');
+    await using handle = await peer.open(NAME);
+    await expect(handle.saved({ replicas: 2 })).rejects.toThrow('handle.saved has no option "replicas"');
+    expect(peer.documents({ deleted: true })).toEqual(before);
   });
 
   it("[OPT2] the removed list of kept edits, and its event, name their successor", async () => {
@@ -129,29 +138,36 @@ describe.each([
   });
 });
 
-it("[OPT2] other unknown options and parameters give one warning, and are ignored", async () => {
-  const [data, lines] = [temporaryFolder(), []];
-  const peer = await startPeer({ data, log: (line) => lines.push(line) });
-  const warned = warnings();
-  for (const name of "abcde") await peer.writeRecords([{ name, value: {} }], { atomic: true });
-  await peer.delete("a", { dryRun: false });
-  await Promise.all(["b", "c"].map(peer.delete));
-  for (const name of "de") await ask(data, "DELETE", `/documents/${name}?_=1&dryRun=false`);
-  expect(peer.documents()).toEqual([]);
-  expect(warned()).toEqual([
-    'peer.writeRecords has no option "atomic", and ignores it',
-    'peer.delete has no option "dryRun", and ignores it',
-  ]);
-  const logged = lines.filter(({ message }) => message.includes("unknown parameter"));
-  expect(logged).toMatchObject([{ level: "warn", fields: { route: "DELETE /documents/{name}", parameter: "_" } }]);
+it("[OPT2] a method can be a callback, and a read without parameters ignores those that it gets", async () => {
+  const data = temporaryFolder();
+  const peer = await startPeer({ data });
+  await peer.writeRecords(["a", "b", "c"].map((name) => ({ name, value: {} })));
+  for (const path of ["/status", "/versions/a"]) expect((await ask(data, "GET", `${path}?_=1`)).status).toBe(200);
+  expect(await Promise.all(["a", "b"].map(peer.delete))).toEqual([true, true]);
+  expect(await peer.delete("c", "c", new Set(["c"]))).toBe(true);
 });
 
-it("[AGT13] a program may pass an object of its own as the options of a read or a write", async () => {
+it.each([
+  ["restoreArchive", "file:///none", "none"],
+  ["verifyArchive", "file:///none"],
+  ["summarizeArchive", "file:///none"],
+  ["listArchived", "file:///none"],
+  ["showArchived", "file:///none", NAME],
+  ["eraseArchived", "file:///none", NAME],
+  ["verifyBackup", "none"],
+  ["restoreBackup", "none", "none"],
+  ["restorePast", "none", "none"],
+  ["exportDocuments", "none", ""],
+  ["exportStates", "none", ""],
+])("[OPT2] %s refuses an unknown option", async (name, ...args) => {
+  const result = core[name](...args, { time: 0 });
+  await expect(async () => result.next?.() ?? result).rejects.toThrow(`${name} has no option "time"`);
+});
+
+it("[AGT13] null and 0 switch an option of a write off", async () => {
   const peer = await startPeer();
-  const [own, warned] = [{ ...TEXT, version: 2, dryRun: null, append: 0 }, warnings()];
-  await peer.write("a", "text", own);
-  expect([await textOf(peer, "a"), (await peer.read("a", own)).content]).toEqual(["text", "text"]);
-  expect(warned()).toContain('peer.read ignores a "version" that is not a string');
+  await peer.write("a", "text", { ...TEXT, dryRun: null, append: 0 });
+  expect(await textOf(peer, "a")).toBe("text");
   await expect(peer.read("a", { ...TEXT, version: "2" })).rejects.toMatchObject({ code: "YARROW_VERSION_NOT_FOUND" });
 });
 

@@ -191,7 +191,7 @@ export type YarrowErrorCode =
    */
   | "YARROW_CURSOR_LOST"
   /**
-   * The consistency token passed to `waitFor`, `--after` or `?after=` is truncated, altered, or from a later release.
+   * The consistency token passed to `waitFor`, `--wait-for` or `?waitFor=` is truncated, altered, or from a later release.
    * Pass it exactly as `saved` returned it. A token from another cluster gives `YARROW_CLUSTER_MISMATCH`.
    */
   | "YARROW_TOKEN_INVALID"
@@ -510,7 +510,7 @@ export type YarrowErrorCode =
   | "YARROW_INSTALL_INCOMPLETE"
   /**
    * An operation timed out. No data is lost; retry, or use a longer timeout. `yarrow wait` reports which condition was
-   * not met. For `waitFor` and `--after`, the peer does not have the token's edits yet: check its links and the peer
+   * not met. For `waitFor` and `--wait-for`, the peer does not have the token's edits yet: check its links and the peer
    * that accepted the edits. For `waitUntilFresh`, the message gives the replication lag. For a revert or an import,
    * the message says whether anything was written. In `yarrow demo`, a peer was not ready within 30 s, usually because
    * the machine is very busy; its last log lines are shown.

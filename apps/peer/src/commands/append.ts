@@ -19,7 +19,7 @@ import { examples, addHelp } from "./help.ts";
 import type { Block } from "./help.ts";
 
 interface AppendOptions extends ControlOptions {
-  readonly root: string;
+  readonly root?: string;
   readonly copies?: number;
   readonly timeout: number;
   readonly token?: true;
@@ -37,7 +37,7 @@ export function defineAppend(command: Command, end: (code: ExitCode) => void): v
     )
     .argument("<name>", "document name (not URL-encoded)")
     .argument("<line>", `text to append, at most ${LINE_BYTES_MAX / 1024} KiB; a newline is added`)
-    .option("--root <name>", "append to this Y.Text root", "body")
+    .option("--root <name>", "append to this Y.Text root (default: the document's only text root, or body)")
     .addOption(
       new Option(
         "--copies <n>",
@@ -49,7 +49,10 @@ export function defineAppend(command: Command, end: (code: ExitCode) => void): v
         .argParser(durationArgument)
         .default(TIMEOUT_MS, "10s"),
     )
-    .option("--token", "print only a consistency token; `yarrow show --after TOKEN` waits for this write on any peer")
+    .option(
+      "--token",
+      "print only a consistency token; `yarrow show --wait-for TOKEN` waits for this write on any peer",
+    )
     .action(async (name: string, line: string, options: AppendOptions) => end(await append(name, line, options)));
   peerOptions(command);
   addHelp(command, ...helpText);
@@ -62,7 +65,7 @@ const helpText: readonly Block[] = [
     'yarrow append notes/today "buy oranges" --data ./a',
     ['yarrow append notes/today "buy oranges" --data ./a --copies 2', "wait until two other peers have it on disk"],
     'TOKEN=$(yarrow append notes/today "buy oranges" --data ./a --token)',
-    ['yarrow show notes/today --data ./b --after "$TOKEN"', "read it on another peer"],
+    ['yarrow show notes/today --data ./b --wait-for "$TOKEN"', "read it on another peer"],
   ),
 ];
 
@@ -70,13 +73,13 @@ async function append(name: string, line: string, options: AppendOptions): Promi
   if (Buffer.byteLength(line) > LINE_BYTES_MAX) {
     throw usageError(`the line is ${Buffer.byteLength(line)} bytes long; the limit is ${LINE_BYTES_MAX}`);
   }
-  const { root, copies, timeout } = options;
+  const { copies, timeout } = options;
   return withPeer(options, async (peer) => {
     // A token that is limited to some documents may append to them, but may not read the status.
     const status = copies === undefined ? await statusFor(peer, name).catch(() => undefined) : undefined;
     const before = status?.copies;
-    const query = { root, timeoutMs: timeout, ...(copies === undefined ? {} : { copies }) };
-    const { token, others } = await peer.ask("POST /documents/{name}", { name, query, body: line });
+    const query = { root: options.root, timeoutMs: timeout, ...(copies === undefined ? {} : { copies }) };
+    const { token, others, root = "" } = await peer.ask("POST /documents/{name}", { name, query, body: line });
     // A degraded peer acknowledges without replicas, and counts the edits for which it did not wait.
     const skips = before !== undefined && before.skipped !== (await statusFor(peer, name)).copies.skipped;
     const reached = copies ?? (skips ? 0 : (before?.wanted ?? 0));

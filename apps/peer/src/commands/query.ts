@@ -15,6 +15,7 @@ import { count } from "../terminal/quantity.ts";
 import { formatTable } from "../terminal/table.ts";
 import { collect, durationArgument, peerOptions, wholeArgument } from "./options.ts";
 import type { ControlOptions } from "./options.ts";
+import { waitForOption } from "./wait-for-option.ts";
 import { examples, addHelp } from "./help.ts";
 import type { Block } from "./help.ts";
 
@@ -23,7 +24,7 @@ interface QueryOptions extends ControlOptions {
   readonly csv?: true;
   readonly timeout?: number;
   readonly maxRows?: number;
-  readonly after?: string;
+  readonly waitFor?: string;
   readonly rebuild?: true;
   readonly allSpaces?: true;
 }
@@ -46,10 +47,6 @@ export function defineQuery(command: Command, end: (code: ExitCode) => void): vo
       collect,
     )
     .option(
-      "--after <token>",
-      "wait until this peer has the write that a consistency token identifies (from `append --token` or `saved()`)",
-    )
-    .option(
       "--timeout <duration>",
       "cancel the query after this time (default: 5s, once the index is built)",
       durationArgument,
@@ -68,6 +65,7 @@ export function defineQuery(command: Command, end: (code: ExitCode) => void): vo
     .option("--csv", "print CSV with a header line")
     .option("--rebuild", "first rebuild the query index from the stored documents")
     .action(async (sql: string | undefined, options: QueryOptions) => end(await query(sql, options)));
+  waitForOption(command);
   peerOptions(command);
   addHelp(command, ...helpText);
 }
@@ -109,7 +107,7 @@ async function query(sql: string | undefined, options: QueryOptions): Promise<Ex
 }
 
 async function queryOne(sql: string, space: string | undefined, options: QueryOptions): Promise<QueryResult> {
-  const { param = [], timeout, maxRows, after } = options;
+  const { param = [], timeout, maxRows, waitFor } = options;
   const target = { ...options, space };
   const answered = new AbortController();
   const shown = showProgress(target, answered.signal);
@@ -117,7 +115,7 @@ async function queryOne(sql: string, space: string | undefined, options: QueryOp
     return await withPeer(target, async (peer) => {
       for (let built = 0; ;) {
         try {
-          return await peer.query(sql, paramsFor(sql, param), { timeoutMs: timeout, maxRows, after });
+          return await peer.query(sql, paramsFor(sql, param), { timeoutMs: timeout, maxRows, waitFor });
         } catch (error) {
           const isNotReady = error instanceof YarrowError && error.code === "YARROW_QUERY_NOT_READY";
           if (!isNotReady || timeout !== undefined) throw error;

@@ -17,6 +17,7 @@ import { missingDocument } from "./missing-document.ts";
 import { archiveArgument, choiceOption, durationArgument, instantOption, peerOptions } from "./options.ts";
 import type { ControlOptions } from "./options.ts";
 import { inArchiveOf } from "./spaces.ts";
+import { waitForOption } from "./wait-for-option.ts";
 import { examples, addHelp } from "./help.ts";
 import type { Block } from "./help.ts";
 
@@ -30,7 +31,7 @@ interface ShowOptions extends ControlOptions {
   readonly format?: "json" | "text" | "update" | "markdown" | "prosemirror" | "delta";
   readonly root?: string;
   readonly as?: RootContent["kind"];
-  readonly after?: string;
+  readonly waitFor?: string;
   readonly timeout: number;
 }
 
@@ -71,16 +72,13 @@ export function defineShow(command: Command, end: (code: ExitCode) => void): voi
         list: "array",
       }),
     )
-    .option(
-      "--after <token>",
-      "wait until this peer has the write that a consistency token identifies (from `append --token` or `saved()`)",
-    )
     .addOption(
-      new Option("--timeout <duration>", "stop waiting for --after after this time")
+      new Option("--timeout <duration>", "stop waiting for --wait-for after this time")
         .argParser(durationArgument)
         .default(10_000, "10s"),
     )
     .action(async (name: string, options: ShowOptions) => end(await show(name, options)));
+  waitForOption(command);
   peerOptions(command);
   addHelp(command, ...helpText);
 }
@@ -97,7 +95,7 @@ const helpText: readonly Block[] = [
     'yarrow show notes/today --data ./a --at "yesterday 18:00"',
     'yarrow show notes/today --from s3://notes-archive/live --at "2026-03-01 09:30:05"',
     "yarrow show board --data ./a --root tasks --as array",
-    'yarrow show notes/today --data ./b --after "$TOKEN"',
+    'yarrow show notes/today --data ./b --wait-for "$TOKEN"',
     "yarrow show notes/today --data ./a --format update > today.yupdate",
   ),
 ];
@@ -119,7 +117,7 @@ export async function show(name: string, options: ShowOptions): Promise<ExitCode
   };
   if (options.from !== undefined) return printShown(await readArchived(options.from, name, options));
   return withPeer(options, async (peer) => {
-    if (options.after !== undefined) await peer.waitFor(options.after, { timeoutMs: options.timeout });
+    if (options.waitFor !== undefined) await peer.waitFor(options.waitFor, { timeoutMs: options.timeout });
     return printShown(await readDocument(peer, name, options));
   });
 }
@@ -130,9 +128,9 @@ async function showRichText(
   options: ShowOptions,
 ): Promise<ExitCode> {
   if (options.from !== undefined) throw usageError(`--format ${format} works only with a peer, not with an archive`);
-  const { root, at, version, after, timeout } = options;
+  const { root, at, version, waitFor, timeout } = options;
   return withPeer(options, async (peer) => {
-    if (after !== undefined) await peer.waitFor(after, { timeoutMs: timeout });
+    if (waitFor !== undefined) await peer.waitFor(waitFor, { timeoutMs: timeout });
     const route = (at ?? version) === undefined ? "GET /documents/{name}" : "GET /past/{name}";
     const response = await peer.open(route, { name, query: { format, root, at, version } });
     const body = await text(response);
@@ -145,7 +143,7 @@ async function showRichText(
 }
 
 async function readArchived(url: string, name: string, options: ShowOptions): Promise<Shown> {
-  if (options.after !== undefined) throw usageError("--after works only with a peer, not with an archive");
+  if (options.waitFor !== undefined) throw usageError("--wait-for works only with a peer, not with an archive");
   const { showArchived } = await import("@yarrow/core");
   // A negative value is a relative time. No peer is involved here, so this machine's clock resolves it.
   const at = options.at !== undefined && options.at < 0 ? Date.now() + options.at : options.at;

@@ -232,7 +232,7 @@ describe.each(LAYOUTS)("two daemons $layout", ({ hasSpaces }) => {
       // A 404 is no outage, so that session ends when all the grants expire.
       await until(() => lost.closes[0] === 4501);
       for (const user of Object.keys(outages)) {
-        const write = userOf(a, user)("POST", `/documents/${name}`, user);
+        const write = userOf(a, user)("POST", `/documents/${name}?root=text`, user);
         expect(await statusOf(write), user).toBe(200);
       }
       for (const tab of tabs) await soon(() => tab.text.toJSON()).toBe("gateway\nreset\nsilent\n");

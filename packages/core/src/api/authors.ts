@@ -19,6 +19,8 @@ export interface AuthorsOptions {
   readonly since?: string | undefined;
   /** The id of a version to read instead of the current content. */
   readonly version?: string | undefined;
+  /** Cancels a wait, such as that for the initial sync. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 export interface DocumentAuthors {

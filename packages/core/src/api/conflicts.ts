@@ -31,16 +31,20 @@ export interface DismissConflictsOptions {
   readonly prefix?: string | undefined;
   /** The last key of their `path`. */
   readonly field: string;
+  /** Cancels a wait, such as that for the initial sync. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 export interface ConflictsOptions {
-  /** One document. It cannot be combined with the other options. */
+  /** One document. It cannot be combined with `prefix`, `after` or `limit`. */
   readonly name?: string | undefined;
   readonly prefix?: string | undefined;
   /** Only names after this one. */
   readonly after?: string | undefined;
   /** The most documents. By default there is no limit. */
   readonly limit?: number | undefined;
+  /** Cancels a wait, such as that for the initial sync. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 export type RestoreConflictOptions = Omit<WriteOptions, "expects">;

@@ -17,7 +17,7 @@ export interface DocumentEvent {
   readonly erasures: number;
   /** When the latest change arrived at the delivering peer. */
   readonly changedAt: Date;
-  /** A consistency token. Pass it to any peer (`?after=`, `peer.waitFor`) to read this state or a later one. */
+  /** A consistency token. Pass it to any peer (`?waitFor=`, `peer.waitFor`) to read this state or a later one. */
   readonly token: string;
   /**
    * Up to 100 users whose edits reached this peer since the document's previous event, the latest last. The list can be

@@ -22,6 +22,8 @@ export interface ReadOptions<Format extends ContentFormat = ContentFormat> {
    * write. Default: the current state.
    */
   readonly version?: string | undefined;
+  /** Cancels a wait, such as that for the initial sync. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 export interface ReadResult<Format extends ContentFormat = ContentFormat> {

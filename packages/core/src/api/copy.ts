@@ -19,7 +19,10 @@ export interface CopyMethods {
    * Finds the current name of a document that was renamed from `name`, also in several steps. `clients` are Yjs client
    * ids from the caller's copy. They select among several documents that have had this name.
    */
-  renamedTo(name: string, options?: { readonly clients?: readonly number[] | undefined }): Promise<RenamedTo>;
+  renamedTo(
+    name: string,
+    options?: { readonly clients?: readonly number[] | undefined; readonly signal?: AbortSignal | undefined },
+  ): Promise<RenamedTo>;
 }
 
 export interface RenamedTo {

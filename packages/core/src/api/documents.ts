@@ -69,7 +69,7 @@ export interface ListOptions {
   readonly prefix?: string | undefined;
   /** Lists only names after this one. Pass the last name of the previous page. */
   readonly after?: string | undefined;
-  /** The page size. Default 100, at most 10,000. */
+  /** The page size, at most 10,000. Without it, the call lists all documents, or fails if there are more than that. */
   readonly limit?: number | undefined;
   /** Includes deleted documents. */
   readonly deleted?: boolean | undefined;
@@ -77,6 +77,8 @@ export interface ListOptions {
 
 export interface ShowOptions {
   readonly as?: { readonly root: string; readonly kind: RootContent["kind"] };
+  /** Cancels a wait, such as that for the initial sync. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 export interface RootContent {

@@ -24,6 +24,8 @@ export interface FileMethods {
 export interface FileOptions {
   /** Includes the files of deleted documents that had this name before. */
   readonly deleted?: boolean | undefined;
+  /** Cancels a wait, such as that for the initial sync. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 export interface AddFileOptions extends Omit<WriteOptions, "expects"> {

@@ -41,13 +41,15 @@ export interface PeerPast<Doc = Y.Doc> {
   readonly at: Date;
   /** Reads one document as it was at that time. Errors: YARROW_DOCUMENT_QUARANTINED if it cannot be read. */
   open(name: string, options?: PastOptions): Promise<PastDocument<Doc>>;
-  /** Returns one page of the documents that existed at that time, ordered by the UTF-8 bytes of their names. */
-  documents(options?: ListOptions): Promise<PastDocumentInfo[]>;
+  /** Lists the documents that existed at that time, as `peer.documents` does. */
+  documents(options?: ListOptions & Pick<PastOptions, "signal">): Promise<PastDocumentInfo[]>;
 }
 
 export interface PastOptions {
   /** Reads one root as the given type instead of inferring the type from its content. */
   readonly as?: { readonly root: string; readonly kind: RootContent["kind"] } | undefined;
+  /** Cancels a wait, such as that for the initial sync. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 export interface PastDocument<Doc = Y.Doc> extends Omit<DocumentDetail, "state" | "pending"> {
@@ -87,6 +89,8 @@ export interface HistoryOptions {
    * Groups the changes of one incarnation within this interval into one entry. Default one minute; 0 lists every batch.
    */
   readonly togetherMs?: number | undefined;
+  /** Cancels a wait, such as that for the initial sync. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 export interface DocumentHistory {

@@ -76,7 +76,10 @@ export interface Peer<Doc = Y.Doc, Listen = any>
     name: string,
     options?: { readonly signal?: AbortSignal; readonly principal?: string | undefined },
   ): Promise<DocumentHandle<Doc>>;
-  /** Lists one page of documents, ordered by the UTF-8 bytes of their names. Errors: YARROW_PEER_BUSY during the initial sync. */
+  /**
+   * Lists documents, ordered by the UTF-8 bytes of their names: all of them, or with `limit` one page.
+   * Errors: YARROW_CONFIG_INVALID if there are more than 10,000 and no `limit`; YARROW_PEER_BUSY during the initial sync.
+   */
   documents(options?: ListOptions): DocumentInfo[];
   /**
    * Reads a document and its content. Returns undefined if the name was never written. Yjs does not store the types of
@@ -236,7 +239,7 @@ export interface Peer<Doc = Y.Doc, Listen = any>
    * Errors: YARROW_LINK_NOT_FOUND, YARROW_LINK_KEPT (it is connected or listed in `peers`).
    */
   forgetPeer(peer: string): Promise<void>;
-  /** Lists up to 1,000 quarantined documents: those that are damaged or caused an exception. `status` has the total. */
+  /** Lists the quarantined documents: those that are damaged or caused an exception. */
   quarantined(): QuarantinedDocument[];
   /**
    * Retries a quarantined document: reloads and checks its rows, then admits sessions again. The outcome is `kept` if

@@ -93,6 +93,12 @@ type ResultOf<Entry> = (Entry extends JsonRecord<object> ? WrittenRecord : Delet
 export interface RecordMethods {
   /** Reads one record, or resolves to undefined if it does not exist. Errors: YARROW_DOCUMENT_QUARANTINED. */
   record<Value = Record<string, unknown>>(name: string): Promise<JsonRecord<Value> | undefined>;
+  /** `signal` cancels a wait, such as that for the initial sync. */
+  record<Value = Record<string, unknown>>(
+    name: string,
+    // oxlint-disable-next-line typescript/unified-signatures -- only the first signature fits `names.map(peer.record)`
+    options?: { readonly signal?: AbortSignal | undefined },
+  ): Promise<JsonRecord<Value> | undefined>;
   /**
    * Yields records in order of name or of `sort`, with every write that this peer has acknowledged. Errors: YARROW_CONFIG_INVALID;
    * YARROW_DOCUMENT_QUARANTINED after the last record, if some could not be read; with `where` or `sort`, those of `query`.

@@ -25,6 +25,8 @@ export interface SearchOptions {
   /** How many results to skip, for paging. Default 0. */
   readonly offset?: number | undefined;
   /** A consistency token. The search waits, within its timeout, until the index includes that write. */
+  readonly waitFor?: string | undefined;
+  /** @deprecated Use `waitFor`. */
   readonly after?: string | undefined;
   /**
    * The timeout in milliseconds. Default 5,000, at most 60,000. It does not limit the wait for recent edits to be

@@ -16,6 +16,9 @@ export interface VersionMethods<Doc = Y.Doc> {
   saveVersion(name: string, options: SaveVersionOptions): Promise<Version>;
   /** Lists a document's versions, newest first. A deleted document keeps its versions. */
   versions(name: string): Promise<Version[]>;
+  /** `signal` cancels a wait, such as that for the initial sync. */
+  // oxlint-disable-next-line typescript/unified-signatures -- only the first signature fits `names.map(peer.versions)`
+  versions(name: string, options?: { readonly signal?: AbortSignal | undefined }): Promise<Version[]>;
   /** Reads the content of a version. Errors: YARROW_VERSION_NOT_FOUND. */
   openVersion(name: string, id: string, options?: PastOptions): Promise<PastDocument<Doc>>;
   /**

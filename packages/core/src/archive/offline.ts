@@ -4,6 +4,7 @@ import type { ClusterId } from "@yarrow/protocol";
 import { compareNames, isReservedName } from "@yarrow/replica";
 import { runInBackupThread } from "../backup/run-backup.ts";
 import type { BackupWatch } from "../backup/run-backup.ts";
+import { checkOptionNames } from "../base/errors/known-options.ts";
 import { hashClusterName } from "../base/text/cluster-name.ts";
 import type { PastDocumentInfo } from "../api/history.ts";
 import { HistoryGoneError } from "../features/history/history-gone.ts";
@@ -33,6 +34,8 @@ interface ArchiveJobOptions extends BackupWatch, ArchiveChoice {
   readonly isExpected?: boolean | undefined;
 }
 
+const JOB_OPTIONS = ["space", "isExpected", "signal", "onProgress"] as const;
+
 /**
  * Restores an archive into the data folder of a new peer, at its latest state or at the time `at`. The folder appears
  * complete or not at all. Unless `cluster` is given, it is isolated (`apart`) until a peer is started on it with
@@ -51,6 +54,7 @@ export async function restoreArchive(
     readonly acceptDamage?: boolean | undefined;
   } = {},
 ): Promise<RestoredArchive> {
+  checkOptionNames("restoreArchive", options, ["at", "cluster", "acceptDamage", ...JOB_OPTIONS]);
   const { at, cluster, acceptDamage = false, space, isExpected = false, ...watch } = options;
   const timeMs = at === undefined ? undefined : Math.floor(Number(at));
   if (timeMs !== undefined && !Number.isFinite(timeMs))
@@ -73,6 +77,7 @@ export async function restoreArchive(
  * there is no archive, YARROW_ARCHIVE_UNREACHABLE, YARROW_ARCHIVE_REFUSED.
  */
 export async function verifyArchive(url: string, options: ArchiveJobOptions = {}): Promise<VerifiedArchive> {
+  checkOptionNames("verifyArchive", options, JOB_OPTIONS);
   const { space, isExpected = false, ...watch } = options;
   const job: VerifyArchive = { kind: "verify-archive", url: await chooseArchive(url, space), isExpected };
   return runInBackupThread(job, watch);
@@ -93,8 +98,9 @@ export interface ArchiveSummary {
 }
 
 /** Summarises an archive from a listing, without reading its data. Errors: as {@link verifyArchive}. */
-export async function summarizeArchive(url: string, { space }: ArchiveChoice = {}): Promise<ArchiveSummary> {
-  const archive = await openArchive(await chooseArchive(url, space));
+export async function summarizeArchive(url: string, options: ArchiveChoice = {}): Promise<ArchiveSummary> {
+  checkOptionNames("summarizeArchive", options, ["space"]);
+  const archive = await openArchive(await chooseArchive(url, options.space));
   const { storage, contents } = archive;
   const { sinceMs, log, bases } = contents;
   const written = new Map(log.map(({ peer, writtenMs }) => [peer, writtenMs]));
@@ -125,6 +131,7 @@ export async function listArchived(
     readonly onProgress?: (done: number, total: number, waiting?: string) => void;
   } = {},
 ): Promise<PastDocumentInfo[]> {
+  checkOptionNames("listArchived", options, ["space", "at", "prefix", "deleted", "onProgress"]);
   const { space, prefix = "" } = options;
   const replicas = space === undefined ? await archivedReplicas(url) : [];
   if (replicas.length === 0) return listOne(await chooseArchive(url, space ?? UNLISTED), options);

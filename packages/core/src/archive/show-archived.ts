@@ -1,6 +1,7 @@
 /** Reads one document from an archive, without a peer or a full restore. */
 import { checkName, contentDigest, documentKey, encodeCopy, pastRecord, readRoots } from "@yarrow/replica";
 import type { PastDetail, PastOptions } from "../api/history.ts";
+import { checkOptionNames } from "../base/errors/known-options.ts";
 import { ArchiveReader } from "./archive-reader.ts";
 import { assertWasWhole } from "./find-missing.ts";
 import { clusterOf, openArchive } from "./open-archive.ts";
@@ -19,8 +20,10 @@ export interface ArchivedDetail extends PastDetail {
 export async function showArchived(
   url: string,
   name: string,
-  { at, as }: PastOptions & { readonly at?: Date | number | undefined } = {},
+  options: Pick<PastOptions, "as"> & { readonly at?: Date | number | undefined } = {},
 ): Promise<ArchivedDetail> {
+  checkOptionNames("showArchived", options, ["at", "as"]);
+  const { at, as } = options;
   checkName(name);
   const archive = await openArchive(url);
   const { storage, contents } = archive;

@@ -9,6 +9,7 @@
 import fs from "node:fs";
 import path from "node:path";
 import Database from "better-sqlite3";
+import { checkOptionNames } from "../base/errors/known-options.ts";
 import { isAlive, YarrowError } from "@yarrow/protocol";
 import { compareNames, encodeCopy, isOriginMark, listVisible } from "@yarrow/replica";
 import type { DocumentRow } from "@yarrow/replica";
@@ -101,6 +102,7 @@ export function* exportDocuments(
   prefix = "",
   options: ExportOptions = {},
 ): Generator<ExportedDocument, void> {
+  checkOptionNames("exportDocuments", options, ["spaces"]);
   for (const { state, ...document } of readRanges(rangesOf(source, prefix, options), { isFull: false }))
     yield { ...document, update: state?.update };
 }
@@ -119,6 +121,7 @@ export function* exportStates(
   prefix = "",
   options: ExportOptions & { readonly move?: boolean | undefined } = {},
 ): Generator<ExportedState, void> {
+  checkOptionNames("exportStates", options, ["spaces", "move"]);
   if (!options.move) return yield* readRanges(rangesOf(source, prefix, options), { isFull: true });
   for (const state of exportMove(readerOf(replicaOf(source, prefix, options)), prefix)) yield { name: prefix, state };
 }

@@ -1,6 +1,7 @@
 /** The public API for verifying and restoring backups without a running peer. The work runs in a worker thread. */
 import { isDate } from "node:util/types";
 import { YarrowError } from "@yarrow/protocol";
+import { checkOptionNames } from "../base/errors/known-options.ts";
 import { hashClusterName } from "../base/text/cluster-name.ts";
 import type { BackupManifest } from "../api/backup.ts";
 import type { RestoredBackup } from "./restore-backup.ts";
@@ -8,11 +9,14 @@ import type { RestoredPast } from "./restore-past.ts";
 import { runBackup } from "./run-backup.ts";
 import type { BackupWatch } from "./run-backup.ts";
 
+const WATCH_OPTIONS = ["signal", "onProgress"] as const;
+
 /**
  * Verifies every byte and every row of a backup. Errors: YARROW_BACKUP_DAMAGED, YARROW_BACKUP_FAILED,
  * YARROW_STORE_NEWER.
  */
-export function verifyBackup(file: string, watch: BackupWatch = {}): Promise<BackupManifest> {
+export async function verifyBackup(file: string, watch: BackupWatch = {}): Promise<BackupManifest> {
+  checkOptionNames("verifyBackup", watch, WATCH_OPTIONS);
   return runBackup({ kind: "verify", file }, watch);
 }
 
@@ -28,6 +32,7 @@ export async function restoreBackup(
   folder: string,
   options: BackupWatch & { readonly cluster?: string | undefined; readonly acceptDamage?: boolean } = {},
 ): Promise<RestoredBackup> {
+  checkOptionNames("restoreBackup", options, ["cluster", "acceptDamage", ...WATCH_OPTIONS]);
   const { cluster, acceptDamage = false, ...watch } = options;
   const clusterId = cluster === undefined ? undefined : hashClusterName(cluster);
   return runBackup({ kind: "restore", file, folder, clusterId, acceptDamage }, watch);
@@ -46,6 +51,7 @@ export async function restorePast(
     readonly acceptDamage?: boolean;
   },
 ): Promise<RestoredPast> {
+  checkOptionNames("restorePast", options, ["at", "cluster", "acceptDamage", ...WATCH_OPTIONS]);
   const { at, cluster, acceptDamage = false, ...watch } = options;
   const timeMs = Math.floor(isDate(at) ? at.getTime() : at);
   if (!Number.isFinite(timeMs))

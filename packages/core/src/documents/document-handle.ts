@@ -35,6 +35,7 @@ import { COPIES_TIMEOUT_MS, REATTACH_MAX_MS, REATTACH_MIN_MS } from "../base/lim
 import { HandleAwareness } from "./handle-awareness.ts";
 import type { AwarenessHost } from "./handle-awareness.ts";
 import type { HandleLike } from "./handles.ts";
+import { checkOptionNames } from "../base/errors/known-options.ts";
 import type { DocumentHandle } from "../api/documents.ts";
 import type { Requests } from "../engine/requests.ts";
 import { checkTimeout } from "./fresh-reads.ts";
@@ -172,6 +173,7 @@ export class LiveDocument implements DocumentHandle {
   async saved(
     options: { readonly copies?: number; readonly timeoutMs?: number; readonly signal?: AbortSignal } = {},
   ): Promise<string> {
+    checkOptionNames("handle.saved", options, ["copies", "timeoutMs", "signal"]);
     await this.#saved(options);
     return this.#host.token(this.#subscriber, this.name);
   }

@@ -34,8 +34,9 @@ export interface ReceivedPart extends Part {
 }
 
 const [QUOTE, BACKSLASH, COMMA, BRACKET, BRACE] = Buffer.from('"\\,[{');
-/** The largest body that is searched for options on a route that takes no body. */
-const IGNORED_BYTES_MAX = 4_096;
+/** Bodies that say nothing, which some HTTP libraries send with every POST. */
+const EMPTY_BODIES = new Set(["", "{}", "null"]);
+const EMPTY_BODY_BYTES_MAX = 16;
 const LONG_NUMBER = /[\s:,[-]\d{16}/;
 const UTF8 = new TextDecoder();
 const AHEAD = "Mount the peer's handler ahead of middleware that reads bodies, such as express.json().";
@@ -106,21 +107,16 @@ export function bodySource(charset: string | undefined): TextSource {
   };
 }
 
-/** The fields of a small JSON body that was sent to a route without one. Any other body has none. */
-export async function readIgnoredFields(
-  request: HttpRequest,
-  signal: AbortSignal,
-  sender: Sender,
-): Promise<[string, unknown][]> {
-  const bytesMax = Number(request.header("content-length"));
-  if (!(bytesMax > 0 && bytesMax <= IGNORED_BYTES_MAX) || request.wasRead()) return [];
-  const tooLarge = (): Error => new HttpError(400, "the body is longer than its Content-Length");
-  const bytes = await readBytes(request, { bytesMax, tooLarge, sender, signal });
-  try {
-    return Object.entries(JSON.parse(UTF8.decode(bytes)) as object);
-  } catch {
-    return [];
+/** Throws an `HttpError` if a write that takes no body has one, which may hold a condition that would be ignored. */
+export async function refuseBody(request: HttpRequest, signal: AbortSignal, sender: Sender): Promise<void> {
+  const refusal = (): Error => new HttpError(400, "this route takes no body; pass its parameters in the URL");
+  if (request.wasRead()) {
+    // Only the length of a body that middleware has consumed is known, and "null" is the longest that says nothing.
+    if (Number(request.header("content-length")) > "null".length) throw refusal();
+    return;
   }
+  const bytes = await readBytes(request, { bytesMax: EMPTY_BODY_BYTES_MAX, tooLarge: refusal, sender, signal });
+  if (!EMPTY_BODIES.has(UTF8.decode(bytes).trim())) throw refusal();
 }
 
 /**

@@ -43,6 +43,14 @@ export function expectationOf(request: HttpRequest, peer: Pick<Peer, "documents"
   return exists ? current.fingerprint : "";
 }
 
+/** A write that cannot check a precondition must not go through without it. */
+export function refuseConditions(request: Pick<HttpRequest, "header">): void {
+  for (const header of ["If-Match", "If-None-Match"]) {
+    if (request.header(header.toLowerCase()) !== undefined)
+      throw new HttpError(400, `this route cannot check ${header}; send the request without it`);
+  }
+}
+
 /** Applies the preconditions of a GET or HEAD request to its successful response. */
 export function conditionalRead(request: Pick<HttpRequest, "header">, reply: Reply): Reply {
   const { etag } = reply.headers;

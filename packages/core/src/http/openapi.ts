@@ -4,6 +4,7 @@ import { VERSION } from "../base/version.ts";
 import { RIGHTS } from "./rights.ts";
 import type { Route } from "./route.ts";
 import { NDJSON } from "./streaming.ts";
+import { takesWaitFor, waitQuery } from "./wait-for.ts";
 
 const CONDITIONS = {
   "If-Match": "Write only if the document has one of these ETags. `*`: only if it exists.",
@@ -190,7 +191,9 @@ function parametersOf(key: string, { query, conditional, requestHeaders = {} }: 
     const description = "The document name, percent-encoded. Slashes need no encoding.";
     parameters.push({ name: "name", in: "path", required: true, description, schema: { type: "string" } });
   }
-  const { properties = {}, required = [] } = schemaOf(query) as {
+  const { shape } = query as unknown as z.ZodObject;
+  const all = takesWaitFor(key) ? z.object({ ...shape, ...waitQuery, ...shape }) : query;
+  const { properties = {}, required = [] } = schemaOf(all) as {
     readonly properties?: Readonly<Record<string, { readonly description?: string }>>;
     readonly required?: readonly string[];
   };

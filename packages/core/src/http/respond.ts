@@ -4,16 +4,14 @@
  */
 import { NAME_BYTES_MAX, YarrowError } from "@yarrow/protocol";
 import type { z } from "zod";
-import { isDryRun } from "../scopes/method-options.ts";
 import { OPERATIONS, operationOfRoute } from "../scopes/operations.ts";
 import type { Operation } from "../scopes/operations.ts";
 import { spaceOf } from "../scopes/space-name.ts";
 import { DISK_STALLED } from "../store/durability/disk-stall.ts";
 import { isRevoking, markRevoking } from "../auth/revoker.ts";
 import { partOf } from "./body-parts.ts";
-import { readBody, readIgnoredFields } from "./body.ts";
-import type { ReceivedPart, Sender } from "./body.ts";
-import { conditionalRead, expectationOf } from "./conditions.ts";
+import { readBody, refuseBody } from "./body.ts";
+import { conditionalRead, expectationOf, refuseConditions } from "./conditions.ts";
 import {
   ExpiredError,
   HttpError,
@@ -29,12 +27,15 @@ import type { Guard, HttpRequest } from "./guard.ts";
 import { API_MARK } from "./peer-release.ts";
 import { Reply } from "./reply.ts";
 import { includes } from "./rights.ts";
+import type { Right } from "./rights.ts";
 import { actorOf } from "./route.ts";
 import type { Caller, HostSources, RequestContext, Route, Scope, Sources } from "./route.ts";
 import { findRoute, ROUTES } from "./route-list.ts";
 import { splitSpacePath } from "./space-path.ts";
 import { LatestProgress, NDJSON, NDJSON_HEADERS, progressLines, streamLines } from "./streaming.ts";
 import { TUS_PATH, tusHeaders, tusTarget } from "./tus.ts";
+import { takesWaitFor, takeWait, waitForWrite, waitQuery } from "./wait-for.ts";
+import type { Wait } from "./wait-for.ts";
 
 export type { HttpRequest } from "./guard.ts";
 
@@ -88,9 +89,6 @@ const PARAMETERS_OF = new Map<unknown, readonly string[]>(
 const PATHS = [...new Set(Object.keys(ROUTES).map((key) => key.slice(key.indexOf(" ") + 1)))].join(", ");
 
 const REVOKED_DURING_WRITE = "Access was revoked during this request. Its changes may have been stored.";
-
-/** The routes for which an ignored parameter has been logged. */
-const warned = new Set<Route>();
 
 /** The caller must abort `done` when the response has been sent or the client has disconnected. */
 export async function respond(request: HttpRequest, guard: Guard, api: Api, done: AbortSignal): Promise<Reply> {
@@ -197,8 +195,10 @@ async function prepare(
   const caller = await admit(access, request, route, scope);
   if (route.isForOperators && guard.isPublic) throw guard.refuse("operate");
   const { sources, replica, handle } = await availableTarget(api, guard, route, scope, spaces);
-  if (known.length === 0 && isWrite(route, request)) checkIgnored(route, request.search, api.log);
-  const query = readQuery(route, known, request.search);
+  const { query, wait } = readParameters(route, known, request);
+  const traits = { isRead: route.isRead };
+  const demand = (right: Right, of: Scope): Promise<Caller> => access.demand(request, right, of, traits);
+  if (wait !== undefined) await waitForWrite(sources.peer, { name: name ?? "", demand, signal }, wait);
   // This comes before the body, so that a slow application does not keep uploads in memory.
   if (name !== undefined && replica !== undefined)
     await loadDocument(replica, name, { route, request, caller, signal });
@@ -214,8 +214,9 @@ async function prepare(
   const confirm = (): Promise<void> => access.confirm();
   const sender = { user, isOperator: caller.user === undefined, handled, confirm, progressed: request.progressed };
   const part = route.body?.takesParts && partOf(query, sources.peer.peerId);
+  if (takesNoBody(route, request)) await refuseBody(request, signal, sender);
   const body = await (early ??
-    bodyOf(request, route, signal, countBytes, sender, part && { ...part, status: handled }));
+    readBody(request, route.body, signal, countBytes, sender, part && { ...part, status: handled }));
   if (body instanceof Reply) return body;
   // Status, health and metrics read nothing that is unsynced, and must answer while the disk hangs.
   if (route.right !== "observe") await sources.synced();
@@ -234,8 +235,8 @@ async function prepare(
       await access.confirm();
       activity?.sent(actor, bytes);
     },
-    demand: (right, scope) => access.demand(request, right, scope, { isRead: route.isRead }),
-    check: (right, scope) => access.check(request, right, scope, { isRead: route.isRead }),
+    demand,
+    check: (right, scope) => access.check(request, right, scope, traits),
     countBytes,
     principal,
     by: actorOf(caller, principal),
@@ -385,43 +386,25 @@ function withoutUrlToken(request: HttpRequest): HttpRequest {
   return { ...request, source: Object.create(source, { url: { value: url, enumerable: true } }) as typeof source };
 }
 
-/** A write that has no parameters ignores those that it gets, unless the caller expects it to change nothing. */
-function checkIgnored(route: Route, search: URLSearchParams, log: Api["log"]): void {
-  for (const [name, value] of search) {
-    if (isDryRun(name) && value !== "false" && value !== "0") throw noDryRun(name);
-    if (name === "token" || warned.has(route)) continue;
-    warned.add(route);
-    const fields = {
-      route: KEY_OF.get(route)!,
-      parameter: name.slice(0, 80),
-    };
-    log({ level: "warn", message: "ignored an unknown parameter of an HTTP request", fields });
-  }
-}
-
-/** A write that takes no body ignores one, with the same exception. */
-async function bodyOf(
-  request: HttpRequest,
+/** Validates the parameters and the preconditions of a request. */
+function readParameters(
   route: Route,
-  signal: AbortSignal,
-  received: (bytes: number) => void,
-  sender: Sender,
-  part: ReceivedPart | undefined,
-): Promise<unknown> {
-  if (route.body === undefined && isWrite(route, request)) {
-    for (const [field, value] of await readIgnoredFields(request, signal, sender))
-      if (isDryRun(field) && value) throw noDryRun(field);
-  }
-  return readBody(request, route.body, signal, received, sender, part);
+  known: readonly string[],
+  request: HttpRequest,
+): { readonly query: unknown; readonly wait: Wait | undefined } {
+  if (isWrite(route, request) && !route.conditional) refuseConditions(request);
+  const wait = takesWaitFor(KEY_OF.get(route)!) ? takeWait(request.search, known) : undefined;
+  // Monitors and caches add their own parameters, so a read that has none ignores all of them.
+  const query = known.length === 0 && !isWrite(route, request) ? {} : readQuery(route, known, request.search);
+  return { query, wait };
 }
 
-function noDryRun(name: string): HttpError {
-  return new HttpError(400, `unknown parameter ${name}; this route has no dry run, and nothing was changed`);
+function takesNoBody(route: Route, request: HttpRequest): boolean {
+  // A tus client may send data when it creates an upload. The offset 0 in the reply tells it to send that again.
+  return route.body === undefined && isWrite(route, request) && OPERATION_OF.get(route) !== OPERATIONS.addFile;
 }
 
 function readQuery(route: Route, known: readonly string[], search: URLSearchParams): unknown {
-  // Monitors and caches add their own parameters, so a route without parameters ignores all of them.
-  if (known.length === 0) return {};
   const given: Record<string, string> = {};
   for (const [name, value] of search) {
     // An access token, for clients that cannot set headers. The guard has already read it.
@@ -431,14 +414,15 @@ function readQuery(route: Route, known: readonly string[], search: URLSearchPara
   }
   const parsed = route.query.safeParse(given);
   if (parsed.success) return parsed.data;
-  throw new HttpError(400, describeIssue(parsed.error, given, known));
+  const ofWait = takesWaitFor(KEY_OF.get(route)!) ? Object.keys(waitQuery) : [];
+  throw new HttpError(400, describeIssue(parsed.error, given, [...new Set([...known, ...ofWait])]));
 }
 
 function describeIssue(error: z.ZodError, given: Readonly<Record<string, string>>, known: readonly string[]): string {
   // An unknown parameter comes first, because it may be a misspelling of one that is missing.
   const issue = error.issues.find(({ code }) => code === "unrecognized_keys") ?? error.issues[0];
   if (issue?.code === "unrecognized_keys")
-    return `unknown parameter ${issue.keys[0]}; this route accepts ${known.join(", ")}`;
+    return `unknown parameter ${issue.keys[0]}; this route accepts ${known.join(", ") || "none"}`;
   const name = String(issue?.path[0]);
   const value = given[name];
   return value === undefined ? `${name} is missing` : `${name} ${issue?.message}, not "${value}"`;

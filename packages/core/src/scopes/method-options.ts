@@ -1,12 +1,11 @@
-/**
- * The options of each method of `Peer`. JavaScript callers may pass anything. An unknown option gives a warning and no
- * error, because programs of earlier releases may pass one. A call is refused only if ignoring a part of it would do
- * harm: a dry run that would write, or a prefix that would select every document.
- */
+/** The options of each method of `Peer`. JavaScript callers may pass anything, so any other option is refused. */
 import { YarrowError } from "@yarrow/protocol";
+import type { ListOptions } from "../api/documents.ts";
 import type { InternalPeer } from "../api/internal.ts";
 import type { Peer } from "../api/peer.ts";
+import { checkOptionNames } from "../base/errors/known-options.ts";
 import { takeValues } from "./call-values.ts";
+import { checkCursor, listWhole, listWholeAsync } from "./list-pages.ts";
 import { OPERATIONS } from "./operations.ts";
 import type { Operation, RoutedMethod } from "./operations.ts";
 
@@ -31,9 +30,9 @@ const PAGE = ["prefix", "after", "limit"] as const;
 
 const SIGNATURES: Readonly<Record<CheckedMethod, Signature>> = {
   open: writes(1, "signal", "principal"),
-  show: reads(1, "as"),
-  record: reads(1),
-  read: reads(1, "format", "root", "version"),
+  show: reads(1, "as", "signal"),
+  record: reads(1, "signal"),
+  read: reads(1, "format", "root", "version", "signal"),
   write: writes(2, ...WRITE, "format", "root", "base", "dryRun", "append", "shared", "check", "lossy"),
   seed: writes(2, ...WRITE),
   importUpdate: writes(2, ...WRITE),
@@ -44,31 +43,31 @@ const SIGNATURES: Readonly<Record<CheckedMethod, Signature>> = {
   reset: writes(1, ...WAIT),
   copy: writes(2, ...WRITE),
   rename: writes(2, ...WAIT, "copies", "expects"),
-  renamedTo: reads(1, "clients"),
-  history: reads(1, "limit", "before", "togetherMs"),
+  renamedTo: reads(1, "clients", "signal"),
+  history: reads(1, "limit", "before", "togetherMs", "signal"),
   revert: writes(2, ...WRITE),
   saveVersion: writes(1, ...WRITE, "label"),
-  versions: reads(1),
-  openVersion: reads(2, "as"),
+  versions: reads(1, "signal"),
+  openVersion: reads(2, "as", "signal"),
   restoreVersion: writes(2, ...WRITE),
   removeVersion: writes(2),
   addFile: writes(2, ...SAVE, "id", "filename", "type", "deleted"),
-  files: reads(1, "deleted"),
-  readFile: reads(2, "deleted"),
-  removeFile: writes(2, "deleted"),
+  files: reads(1, "deleted", "signal"),
+  readFile: reads(2, "deleted", "signal"),
+  removeFile: writes(2, "deleted", "signal"),
   restoreConflict: writes(2, ...SAVE),
   dismissConflict: writes(2),
-  authors: reads(1, "root", "since", "version"),
+  authors: reads(1, "root", "since", "version", "signal"),
   broadcastStateless: writes(2, "local"),
   release: writes(1),
   waitFor: reads(1, ...WAIT),
   documents: reads(0, ...PAGE, "deleted"),
   changes: reads(0, "since", "prefix", "updates", "signal"),
-  search: reads(1, ...PAGE, ...WAIT, "offset", "typeahead", "loose"),
+  search: reads(1, ...PAGE, ...WAIT, "waitFor", "offset", "typeahead", "loose"),
   records: reads(0, ...WAIT, "prefix", "where", "sort", "fold"),
   writeRecords: writes(1, ...SAVE),
-  conflicts: reads(0, ...PAGE, "name"),
-  dismissConflicts: writes(0, "prefix", "field"),
+  conflicts: reads(0, ...PAGE, "name", "signal"),
+  dismissConflicts: writes(0, "prefix", "field", "signal"),
   consume: writes(2, "prefix", "existing", "debounceMs", "maxWaitMs", "concurrency", "timeoutMs"),
   verify: reads(0, ...WAIT, "deep", "perDocument", "acceptMoving"),
   compact: writes(0),
@@ -80,7 +79,7 @@ const SIGNATURES: Readonly<Record<CheckedMethod, Signature>> = {
   rebuildProjection: writes(0),
   quarantined: reads(0),
   backup: writes(1, "signal", "onProgress", "maxBytesPerSecond", "force", "toldAs"),
-  query: reads(2, ...WAIT, "after", "maxRows"),
+  query: reads(2, ...WAIT, "waitFor", "after", "maxRows"),
   limitLink: writes(2),
   forgetPeer: writes(1),
   cursor: reads(0),
@@ -90,17 +89,13 @@ const SIGNATURES: Readonly<Record<CheckedMethod, Signature>> = {
   [Key in CheckedMethod]: Key extends "setSpaces" ? Signature : SignatureOf<Required<Parameters<Peer[Key]>>>;
 };
 
-/** How many different warnings a process gives. */
-const WARNINGS_MAX = 100;
-
-const warned = new Set<string>();
-
 /** Makes the methods of `peer` check their options first. Errors of those methods: YARROW_CONFIG_INVALID. */
 export function withOptionChecks(peer: InternalPeer): InternalPeer {
+  Object.assign(peer, listMethods(peer));
   const methods = (Object.keys(SIGNATURES) as CheckedMethod[]).map((method) => {
     const call = peer[method] as (...args: unknown[]) => unknown;
     const run = (...args: unknown[]): unknown => {
-      checkOptions(method, args);
+      checkOptions(`peer.${method}`, SIGNATURES[method], args);
       const { at, isWrite } = SIGNATURES[method];
       return call(...(isWrite ? takeValues(method, args, at) : args));
     };
@@ -113,15 +108,35 @@ export function withOptionChecks(peer: InternalPeer): InternalPeer {
   return Object.assign(peer, Object.fromEntries(methods));
 }
 
-/** Whether an option or a parameter is `dryRun` in any of its usual spellings. */
-export function isDryRun(name: string): boolean {
-  return /^dry[-_]?run$/i.test(name);
-}
-
-export function warnOnce(message: string, detail: string): void {
-  if (warned.has(message) || warned.size >= WARNINGS_MAX) return;
-  warned.add(message);
-  process.emitWarning(message, { type: "YarrowWarning", detail });
+/** The methods that list by name, with the rules of `list-pages.ts`. */
+function listMethods(peer: InternalPeer): Pick<InternalPeer, "documents" | "conflicts" | "at"> {
+  const unchecked = {
+    documents: peer.documents.bind(peer),
+    conflicts: peer.conflicts.bind(peer),
+    at: peer.at.bind(peer),
+  };
+  const checked = (options: ListOptions | undefined): ListOptions => {
+    if (options) checkCursor(unchecked, options);
+    return options || {};
+  };
+  return {
+    documents: (options) => listWhole(checked(options), unchecked.documents),
+    conflicts: (options) => unchecked.conflicts(checked(options)),
+    at: (instant) => {
+      const past = unchecked.at(instant);
+      return {
+        at: past.at,
+        open: async (...args) => {
+          checkOptions("peer.at(…).open", reads(1, "as", "signal"), args);
+          return past.open(...args);
+        },
+        documents: async (...args) => {
+          checkOptions("peer.at(…).documents", reads(0, ...PAGE, "deleted", "signal"), args);
+          return listWholeAsync(checked(args[0]), (page) => past.documents({ ...page, signal: args[0]?.signal }));
+        },
+      };
+    },
+  };
 }
 
 function refuseKeptEdits(): never {
@@ -130,33 +145,10 @@ function refuseKeptEdits(): never {
   });
 }
 
-function checkOptions(method: CheckedMethod, args: readonly unknown[]): void {
-  const { at, known, isWrite } = SIGNATURES[method];
-  const options = args[at];
-  if (typeof options === "string" && options !== "") {
-    const message = `peer.${method} takes no string as argument ${at + 1}`;
-    if (!("prefix" in known)) return warnOnce(`${message}, and ignores it`, listOptions(method));
-    const hint = `Pass an object of options, such as { prefix: "orders/" }. ${listOptions(method)}`;
-    throw new YarrowError("YARROW_CONFIG_INVALID", message, { hint });
-  }
-  // As the callback of `map`, a method is also given an index and an array.
-  if (typeof options !== "object" || options === null || Symbol.iterator in options) return;
-  // Options may be inherited from an object of defaults or a class.
-  for (const option of [...Object.keys(options), "dryRun"]) {
-    const value: unknown = Object.hasOwn(known, option) ? undefined : Reflect.get(options, option);
-    if (value === undefined) continue;
-    const message = `peer.${method} has no option ${JSON.stringify(option)}`;
-    if (isWrite && !("dryRun" in known) && isDryRun(option) && value) {
-      const hint = "Only peer.write has a dry run.";
-      throw new YarrowError("YARROW_CONFIG_INVALID", `${message}; nothing was changed`, { hint });
-    }
-    warnOnce(`${message}, and ignores it`, listOptions(method));
-  }
-}
-
-function listOptions(method: CheckedMethod): string {
-  const names = Object.keys(SIGNATURES[method].known);
-  return names.length === 0 ? "It has no options." : `Its options are ${names.join(", ")}.`;
+function checkOptions(call: string, { at, known }: Signature, args: readonly unknown[]): void {
+  // As a callback, a method is also given an index, or by a Set the value again and the Set.
+  const isCallback = at === 1 && (typeof args[1] === "number" || args[2] instanceof Set);
+  if (!isCallback) checkOptionNames(call, args[at] as Record<string, unknown>, Object.keys(known));
 }
 
 function reads<At extends number, Option extends string = never>(

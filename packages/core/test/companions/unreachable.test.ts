@@ -87,7 +87,9 @@ it("[VER3] companion documents cannot be reached through any route, method or so
   for (const prefix of ["", RESERVED_PREFIX]) {
     const headers = { "content-type": "application/json" };
     const url = `http://127.0.0.1/changes?prefix=${encodeURIComponent(prefix)}`;
-    const text = await (await peer.fetch(new Request(url, { method: "POST", headers, body: "{}" }))).text();
+    const text = await (
+      await peer.fetch(new Request(url, { method: "POST", headers, body: JSON.stringify({ where: {} }) }))
+    ).text();
     expect(text.match(/"name":"[^"]*"/g) ?? []).toEqual(prefix === "" ? ['"name":"a"'] : []);
   }
 

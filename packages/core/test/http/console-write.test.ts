@@ -72,12 +72,12 @@ it("[CON9] it cannot write through routes that check each name, to reserved name
   for (const path of [`/copy/${NAME}?to=b`, `/rename/${NAME}?to=b`, "/console/token"])
     expect((await writer("POST", path)).status, path).toBe(401);
   const name = encodeURIComponent(`${RESERVED_PREFIX}members`);
-  for (const [method, path] of [
-    ["PATCH", `/documents/${name}`],
+  for (const [method, path, body] of [
+    ["PATCH", `/documents/${name}`, { a: 1 }],
     ["DELETE", `/documents/${name}`],
     ["POST", `/revert/${name}?at=-1`],
   ])
-    expect(await (await writer(method, path, { a: 1 })).json(), method).toMatchObject({ code: "YARROW_NAME_INVALID" });
+    expect(await (await writer(method, path, body)).json(), method).toMatchObject({ code: "YARROW_NAME_INVALID" });
   expect((await writer("DELETE", `/documents/${NAME}`, undefined, peer.url.replace("ws:", "http:"))).ok).toBe(false);
   expect(peer.status().root).toBe(root);
 });

@@ -38,7 +38,7 @@ describe("a document over HTTP", () => {
     expect(peer.documents().map(({ name }) => name)).toEqual(["team/7/notes"]);
     // Its token holds at any peer, this one too.
     const { token } = written.json() as { token: string };
-    expect((await ask("GET", `/documents/team/7/notes?after=${token}`)).status).toBe(200);
+    expect((await ask("GET", `/documents/team/7/notes?waitFor=${token}`)).status).toBe(200);
   });
 
   it("accepts bytes without a content type, and rejects an invalid update", async () => {
@@ -98,6 +98,34 @@ describe("a document over HTTP", () => {
     expect((await ask("PUT", "/documents/map", "x", TEXT)).json()).toMatchObject({
       error: "the document has several roots; set root to one of fields, title",
     });
+  });
+
+  it.each([
+    [{}, "body"],
+    [{ note: "text" }, "note"],
+    [{ note: "text", fields: "json" }, "note"],
+    [{ note: "text", title: "text" }, "body"],
+    [{ fields: "json" }, "body"],
+    [{ frontMatter: "text", page: "markdown" }, "body"],
+  ] as const)("[CLI32] a line for a document with the roots %j goes to %s", async (formats, root) => {
+    const { peer, ask } = await start();
+    for (const [one, format] of Object.entries(formats))
+      await peer.write("a", format === "json" ? { a: 1 } : "old\n", { format, root: one });
+    expect((await ask("POST", "/documents/a", "new", TEXT)).json()).toMatchObject({ root });
+    expect((await peer.read("a", { format: "text", root })).content).toBe(root in formats ? "old\nnew\n" : "new\n");
+  });
+
+  it("[OPT6] a document's description is refused as its own content, and stored in another document", async () => {
+    const { peer, ask } = await start();
+    await peer.writeRecords([{ name: "a", value: { status: "open" } }]);
+    const { text } = await ask("GET", "/documents/a?format=json");
+    const type = { "content-type": "application/json" };
+    const refusal = { code: "YARROW_CONTENT_INVALID", hint: expect.stringContaining("roots.ROOT.value") };
+    expect((await ask("PUT", "/documents/a", text, type)).json()).toMatchObject(refusal);
+    expect((await ask("PUT", "/documents/a?format=json", text, type)).json()).toMatchObject(refusal);
+    expect((await ask("PATCH", "/documents/a", text, type)).json()).toMatchObject(refusal);
+    expect((await peer.record("a"))?.value).toEqual({ status: "open" });
+    expect((await ask("PUT", "/documents/b", text, type)).status).toBe(200);
   });
 
   it("a text comes in the encoding that it names, or is refused", async () => {

@@ -1,19 +1,15 @@
 /** Checks the values of the options of `peer.read` and `peer.write`. `scopes/method-options.ts` checks their names. */
 import { YarrowError } from "@yarrow/protocol";
 import type { ContentWriteOptions, ReadOptions } from "../../api/content.ts";
-import { warnOnce } from "../../scopes/method-options.ts";
 
 const READ_FORMATS = ["markdown", "prosemirror", "json", "text", "delta"];
 const WRITE_FORMATS = [...READ_FORMATS, "merge-patch", "replace"];
 
-/** Returns the options that apply. A program may pass an object of its own, whose `version` means something else. */
+/** Returns the options. */
 export function checkReadOptions(options: ReadOptions): ReadOptions {
   checkFormat(options, READ_FORMATS);
-  const { format, root, version } = options;
-  checkType("root", root, "string");
-  if (version === undefined || typeof version === "string") return options;
-  warnOnce('peer.read ignores a "version" that is not a string', "Pass the id of a version, or a base.");
-  return { format, root };
+  for (const option of ["root", "version"] as const) checkType(option, options[option], "string");
+  return options;
 }
 
 export function checkWriteOptions(options: ContentWriteOptions): void {

@@ -9,6 +9,7 @@ import type { LogLine } from "../../base/monitoring/log.ts";
 import { unlessAborted } from "../../base/concurrency/unless-aborted.ts";
 import { EMPTY_UPDATE } from "../../documents/writer.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
+import { checkOptionNames } from "../../base/errors/known-options.ts";
 import { checkReadOptions } from "../content/options.ts";
 import { contentOf } from "../content/peer-content.ts";
 import type { PeerContent } from "../content/peer-content.ts";
@@ -81,6 +82,7 @@ export class RowWriter {
   #readerOf(name: string, update: Uint8Array, isRepeated: boolean) {
     const { content } = this.#parts;
     return async <Format extends ContentFormat>(options: ReadOptions<Format>): Promise<ContentFormats[Format]> => {
+      checkOptionNames("the store hook's read", options, ["format", "root"]);
       const { root, format } = checkReadOptions(options);
       const rendered = await content.render(name, update, { root, format, isRepeated }).catch((error: unknown) => {
         const lacksRoot = error instanceof YarrowError && error.code === "YARROW_DOCUMENT_NOT_FOUND";

@@ -1,6 +1,6 @@
 /** Routes that write content as Markdown, ProseMirror JSON, a Delta, JSON or text, and the response for reading it. */
 import { CONTENT_BYTES_MAX, formatBase, parseBase, unknownBase } from "@yarrow/content";
-import { DOCUMENT_BYTES_MAX } from "@yarrow/protocol";
+import { DOCUMENT_BYTES_MAX, YarrowError } from "@yarrow/protocol";
 import { z } from "zod";
 import type { WriteResult } from "../../api/content.ts";
 import type { SourceOptions } from "../../features/content/peer-content.ts";
@@ -25,6 +25,8 @@ const FORMAT_OF_TYPE: Readonly<Record<string, SourceOptions["format"]>> = {
   "text/x-markdown": "markdown",
   [JSON_TYPE]: "any-json",
 };
+
+const JSON_FORMATS = new Set<SourceOptions["format"]>(["json", "any-json", "merge-patch"]);
 
 const writing = {
   principal: text()
@@ -64,7 +66,7 @@ export const putBody: BodySpec<RawBody> = {
 };
 
 export const contentWritten = z.object({
-  token: text().describe("A consistency token. Pass it as `after` to any peer to read this write there."),
+  token: text().describe("A consistency token. Pass it as `waitFor` to any peer to read this write there."),
   others: list(text()).describe(
     "If this write created a root: the roots that already existed. An editor may display only those.",
   ),
@@ -147,8 +149,34 @@ function write(
   if (query.base !== undefined && !mayUseBase(context, query.base))
     throw unknownBase(name, "without the right to history, an earlier base must come from your own read at this peer");
   const source = body.text();
+  if (JSON_FORMATS.has(format)) refuseOwnDescription(name, source);
   const wantsTransition = context.caller.history !== false;
   return content.writeSource(name, source, { ...query, format, expects, signal, by, principal, wantsTransition });
+}
+
+/** A read as JSON describes the whole document, but a write sets one root, whose content the description would replace. */
+function refuseOwnDescription(name: string, source: string): void {
+  // Other bodies are parsed only once, and large ones in a worker thread.
+  if (!source.includes('"contentDigest"')) return;
+  const description = z.object({ name: z.literal(name), contentDigest: z.string(), roots: z.object({}) });
+  if (!description.safeParse(parseIfJson(source)).success) return;
+  throw new YarrowError(
+    "YARROW_CONTENT_INVALID",
+    `the body is the description of ${name}, and not the content of a root`,
+    {
+      hint: "Send roots.ROOT.value of that description, such as roots.data.value for a record.",
+    },
+  );
+}
+
+/** Returns undefined for invalid JSON, which the write reports with its position. */
+function parseIfJson(source: string): unknown {
+  try {
+    return JSON.parse(source);
+  } catch (error) {
+    if (error instanceof SyntaxError) return undefined;
+    throw error;
+  }
 }
 
 /** The current state hides nothing, so its base may also come from another peer or user. */

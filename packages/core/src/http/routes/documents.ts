@@ -3,12 +3,10 @@ import { defaultRootCandidates } from "@yarrow/content/default-root";
 import { DOCUMENT_BYTES_MAX, YarrowError } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { z } from "zod";
-import { WAIT_TIMEOUT_MS } from "../../base/limits.ts";
 import type { EraseReport, RootContent } from "../../api/documents.ts";
 import { DETAIL } from "../../documents/describe.ts";
 import type { Aspect, PackedRoot } from "../../engine/aspects.ts";
 import type { Described } from "../../documents/document-detail.ts";
-import { documentOfToken } from "../../documents/fresh-reads.ts";
 import { rootText, rootsJson } from "../../documents/packed-roots.ts";
 import { LostError, pendingBytesOf } from "../../documents/reader.ts";
 import { etagOf } from "../conditions.ts";
@@ -32,6 +30,10 @@ import {
   putContent,
   putQuery,
 } from "./content.ts";
+
+interface ChosenRoot {
+  readonly root?: string | undefined;
+}
 
 const UPDATE = "application/octet-stream";
 const TEXT = "text/plain";
@@ -60,7 +62,7 @@ const shown = z.object({
 });
 
 const written = z.object({
-  token: text().describe("A consistency token. Pass it as `after` to any peer to read this write there."),
+  token: text().describe("A consistency token. Pass it as `waitFor` to any peer to read this write there."),
   others: list(text()).describe(
     "If this write created a text root: the roots that already existed. An editor may display only those.",
   ),
@@ -78,7 +80,6 @@ const writing = {
   principal: text()
     .describe("The author to record. Ignored for authenticated users, who write under their own name.")
     .optional(),
-  root: text().describe("The root to write text to. Default: the document's only root, or `text`.").optional(),
   copies: whole(0, 1_000).describe("Wait until this many other peers have the write.").optional(),
   timeoutMs,
 };
@@ -93,20 +94,12 @@ export const documentRoutes = {
         .optional(),
       ...asKind,
       update: flag().describe("Include the document as a Yjs update in the JSON.").optional(),
-      after: text().describe("A consistency token. Wait until this peer has that write.").optional(),
-      timeoutMs,
     },
     result: shown,
     otherTypes: [TEXT, MARKDOWN, UPDATE],
-    // The write that the token names may be about to arrive, so the handler loads only after waiting for it.
-    skipsLoad: (search) => search.has("after"),
     handle: async (context) => {
       const { show, name, query, headers } = context;
       const { format = "json", root, kind } = query;
-      if (query.after !== undefined) {
-        await waitForWrite(context, query.after, query.timeoutMs);
-        await context.load?.(name, context.signal);
-      }
       if (isRichFormat(format)) {
         const rendered = await context.content.render(name, undefined, { root, format });
         return contentReply({ ...rendered, base: issueBase(context, rendered.base) });
@@ -138,11 +131,15 @@ export const documentRoutes = {
     summary: "Merge a Yjs update into a document, or append a line to a text root",
     right: "write",
     conditional: true,
-    query: writing,
+    query: {
+      ...writing,
+      root: text().describe("The root to append to. Default: the document's only text root, or `body`.").optional(),
+    },
     body: rawBody([UPDATE, TEXT], DOCUMENT_BYTES_MAX),
     // An update on the control socket is an import, as `yarrow import` sends it.
     skipsLoad: (_search, { right }, type) => right === "own" && !type.toLowerCase().includes(TEXT),
     result: written.extend({
+      root: text().describe("The root that the line was appended to.").optional(),
       pending: z.number().describe("The bytes of the document that wait for missing updates, if any do.").optional(),
     }),
     handle: async (context) => {
@@ -233,20 +230,6 @@ export const documentRoutes = {
   }),
 };
 
-/**
- * Waits for the write that a consistency token identifies. Anyone can construct a token for any name, and the wait
- * reveals whether that document exists, so the caller must be allowed to read the token's document.
- */
-export async function waitForWrite(
-  { peer, name, demand, signal }: RouteContext<unknown, unknown>,
-  token: string,
-  timeoutMs: number = WAIT_TIMEOUT_MS,
-): Promise<void> {
-  const written = documentOfToken(token);
-  if (written !== undefined && written !== name) await demand("read", { name: written });
-  await peer.waitFor(token, { timeoutMs, signal });
-}
-
 /** Tells an application user whether copies may remain, but not where they are. */
 function withoutLocations({
   was,
@@ -272,36 +255,46 @@ function notFound(name: string): YarrowError {
 }
 
 async function writePlain(
-  context: RouteContext<z.output<z.ZodObject<typeof writing>>, unknown>,
+  context: RouteContext<z.output<z.ZodObject<typeof writing>> & ChosenRoot, unknown>,
   format: "text" | "append",
   source: string,
-): Promise<{ token: string; others: string[]; content?: unknown }> {
+): Promise<{ token: string; others: string[]; root?: string; content?: unknown }> {
   const { content, name, query, expects, signal, by, principal } = context;
-  const { root, others } = await rootFor(context);
+  const { root, others } = await rootFor(context, format);
   const options = { ...query, root, format, isPlain: true, expects, signal, by, principal };
   const { token, content: preview } = await content.writeSource(name, source, options);
-  return preview === undefined ? { token, others } : { token, others, content: preview };
+  return { token, others, ...(format === "append" && { root }), ...(preview !== undefined && { content: preview }) };
 }
 
 /**
  * Chooses the root for a text write. It must be a text or not exist yet. For a new root, `others` lists the existing
  * ones.
  */
-async function rootFor({ show, name, query }: RouteContext<{ readonly root?: string | undefined }, unknown>): Promise<{
+async function rootFor(
+  { show, name, query }: RouteContext<ChosenRoot, unknown>,
+  format: "text" | "append",
+): Promise<{
   readonly root: string;
   readonly others: string[];
 }> {
   const { kinds: found = {} } = (await show(name, { aspects: ["kinds"] }).catch(ignoreLoss)) ?? {};
   const names = Object.keys(found);
-  const root = query.root ?? onlyRoot(names) ?? DEFAULT_ROOT;
-  const kind = (Object.hasOwn(found, root) ? found[root] : undefined) ?? "text";
+  const kindOf = (one: string): RootContent["kind"] => (Object.hasOwn(found, one) ? found[one] : undefined) ?? "text";
+  const root = query.root ?? (format === "append" ? appendRoot(names, kindOf) : (onlyRoot(names) ?? DEFAULT_ROOT));
+  const kind = kindOf(root);
   if (kind === "text") return { root, others: names.includes(root) ? [] : names };
   const message = `the root "${root}" of "${name}" is ${kind === "array" ? "an" : "a"} ${kind}, so text cannot be written to it`;
   throw new YarrowError("YARROW_CONFIG_INVALID", message, { hint: "Choose another root." });
 }
 
-/** The root that is created in an empty document. */
+/** The root that a PUT creates in an empty document. */
 const DEFAULT_ROOT = "text";
+
+/** The document's only text root, and otherwise `body`. */
+function appendRoot(names: readonly string[], kindOf: (root: string) => RootContent["kind"]): string {
+  const [only = "body", ...more] = defaultRootCandidates(names).filter((root) => kindOf(root) === "text");
+  return more.length === 0 ? only : "body";
+}
 
 export function textOf(
   { name, roots: found }: Pick<Described<"roots">, "name" | "roots">,

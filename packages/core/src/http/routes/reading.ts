@@ -7,15 +7,16 @@ import { scrape } from "../metrics-server.ts";
 import { Reply } from "../reply.ts";
 import { hostRoute, jsonBody, list, nothing, route, text, waiting } from "../route.ts";
 import { reportStatus, statusReport } from "../status-report.ts";
+import { waitQuery } from "../wait-for.ts";
 
 /** A JSON escape takes up to six bytes per character. */
 const QUERY_BODY_BYTES_MAX = 6 * (QUERY_SQL_BYTES_MAX + QUERY_PARAMS_BYTES_MAX);
 
 /** `sql` and `params` are validated by the query module, which gives better error messages. */
-const query = z.strictObject({
+const statement = z.strictObject({
   sql: z.unknown().meta({ type: "string", description: "One statement that only reads. Required." }).optional(),
   params: z.unknown().describe("A list for `?`, or an object for named parameters.").optional(),
-  after: text().describe("A consistency token. The result includes that write.").optional(),
+  waitFor: text().describe("A consistency token. The result includes that write.").optional(),
   timeoutMs: z.number().nullish().describe("The timeout in milliseconds, apart from the wait for indexing."),
   maxRows: z.number().nullish().describe("The most rows to return. Default 1,000, at most 100,000."),
 });
@@ -50,7 +51,8 @@ export const readingRoutes = {
     summary: "Run a read-only SQL query over all documents",
     right: "read",
     isRead: true,
-    body: jsonBody(query, QUERY_BODY_BYTES_MAX),
+    query: { waitFor: waitQuery.waitFor },
+    body: jsonBody(z.preprocess(renameAfter, statement), QUERY_BODY_BYTES_MAX),
     result: z.object({
       columns: list(z.string()),
       rows: list(list(z.union([z.string(), z.number(), z.null()]))),
@@ -59,8 +61,9 @@ export const readingRoutes = {
       replicaLagMs: z.number().optional(),
       ms: z.number(),
     }),
-    handle: async ({ queries, body: { sql, params, after, timeoutMs, maxRows }, caller, signal }) => {
-      const options = { after, timeoutMs: timeoutMs ?? undefined, maxRows: maxRows ?? undefined, signal };
+    handle: async ({ queries, query, body, caller, signal }) => {
+      const { sql, params, waitFor = query.waitFor, timeoutMs, maxRows } = body;
+      const options = { waitFor, timeoutMs: timeoutMs ?? undefined, maxRows: maxRows ?? undefined, signal };
       const { rows, ...about } = await queries.ask(sql, params, options, caller.history !== false);
       // Forward the rows unparsed, because parsing megabytes of JSON would block the event loop.
       const head = Buffer.from(`${JSON.stringify(about).slice(0, -1)},"rows":`);
@@ -96,3 +99,10 @@ export const readingRoutes = {
     },
   }),
 };
+
+/** `after` is a second name for `waitFor`. */
+function renameAfter(body: unknown): unknown {
+  if (typeof body !== "object" || body === null || !("after" in body) || "waitFor" in body) return body;
+  const { after, ...others } = body;
+  return { ...others, waitFor: after };
+}

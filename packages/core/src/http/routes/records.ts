@@ -4,17 +4,19 @@ import { YarrowError } from "@yarrow/protocol";
 import type { YarrowErrorCode } from "@yarrow/protocol";
 import type { UserActor } from "@yarrow/replica";
 import { z } from "zod";
-import { DOCUMENTS_PAGE } from "../../base/limits.ts";
+import { DOCUMENTS_PAGE, WAIT_TIMEOUT_MS } from "../../base/limits.ts";
 import { QUERY_TIMEOUT_MAX_MS } from "../../features/query/query-limits.ts";
 import { countRecords } from "../../features/records/count-records.ts";
 import { RECORDS_BYTES_MAX, RECORDS_PAGE_MAX, RECORDS_VALUES_MAX } from "../../features/records/limits.ts";
 import { readPage } from "../../features/records/list-records.ts";
 import type { PageRequest } from "../../features/records/list-records.ts";
 import { namesOf, writeEach } from "../../features/records/write-records.ts";
+import { checkCursor } from "../../scopes/list-pages.ts";
 import { HttpError, errorBody, isInternal, jsonReply } from "../error-reply.ts";
 import { Reply } from "../reply.ts";
 import { actorOf, flag, jsonBody, list, prefixScope, route, text, whole } from "../route.ts";
 import type { RouteContext } from "../route.ts";
+import { waitForWrite, waitQuery } from "../wait-for.ts";
 import { contentWritten, putQuery } from "./content.ts";
 import { incomplete } from "./documents.ts";
 
@@ -77,7 +79,7 @@ const after = text().describe("The `next` value of the previous page.").optional
 const FOLD = "With `sort`: order strings without regard to case and accents.";
 const COUNT = "Return only the `total` of the records that match. It takes no `sort`, `fold`, `after` or `limit`.";
 const LIMIT = `Default ${DOCUMENTS_PAGE}.`;
-const TIMEOUT = "With `where` or `sort`: the timeout, as for a query.";
+const TIMEOUT = "With `where`, `sort` or `waitFor`: the timeout, as for a query.";
 
 const page = z.object({
   records: list(z.object({ name: z.string(), value: z.record(z.string(), z.unknown()), incomplete })),
@@ -119,6 +121,7 @@ export const recordRoutes = {
         sort,
         fold: z.boolean().describe(FOLD).optional(),
         after,
+        waitFor: waitQuery.waitFor,
         limit: z.int().min(1).max(RECORDS_PAGE_MAX).describe(LIMIT).optional(),
         count: z.boolean().describe(COUNT).optional(),
         timeoutMs: z.int().min(1).max(QUERY_TIMEOUT_MAX_MS).describe(TIMEOUT).optional(),
@@ -126,7 +129,12 @@ export const recordRoutes = {
       RECORDS_BYTES_MAX,
     ),
     result: page,
-    handle: (context) => replyWithPage(context, { ...context.body, ...context.query }),
+    handle: async (context) => {
+      const { waitFor: token, ...request } = context.body;
+      if (token !== undefined)
+        await waitForWrite(context.peer, context, { token, timeoutMs: request.timeoutMs ?? WAIT_TIMEOUT_MS });
+      return replyWithPage(context, { ...request, ...context.query });
+    },
   }),
 
   "POST /records": route({
@@ -183,7 +191,8 @@ export const recordRoutes = {
 
 async function replyWithPage(context: RouteContext<unknown, unknown>, request: ListRequest): Promise<Reply> {
   if (request.count) return replyWithCount(context, request);
-  const { records, caller, signal } = context;
+  const { peer, records, caller, signal } = context;
+  checkCursor(peer, request);
   const json = await readPage(records, {
     ...request,
     limit: request.limit ?? DOCUMENTS_PAGE,

@@ -7,7 +7,7 @@ import {
   SEARCH_RESULTS_MAX,
 } from "../../features/query/query-limits.ts";
 import { flag, list, prefixScope, route, text, whole } from "../route.ts";
-import { waitForWrite } from "./documents.ts";
+import { waitQuery } from "../wait-for.ts";
 
 const result = z.object({
   name: z.string(),
@@ -32,7 +32,7 @@ export const searchRoutes = {
         .optional(),
       limit: whole(1, SEARCH_RESULTS_MAX).describe(`Default ${SEARCH_RESULTS}.`).optional(),
       offset: whole(0, Number.MAX_SAFE_INTEGER).describe("How many results to skip.").optional(),
-      after: text().describe("A consistency token. The results include that write.").optional(),
+      waitFor: waitQuery.waitFor,
       timeoutMs: whole(1, QUERY_TIMEOUT_MAX_MS).describe(`Default ${QUERY_TIMEOUT_MS}.`).optional(),
     },
     result: z.object({
@@ -40,10 +40,7 @@ export const searchRoutes = {
       total: z.number().describe("The number of matching documents."),
       unreadable: list(z.string()).describe("Names that were not searched, because their content is lost.").optional(),
     }),
-    handle: async (context) => {
-      const { q, after, ...options } = context.query;
-      if (after !== undefined) await waitForWrite(context, after, options.timeoutMs ?? QUERY_TIMEOUT_MS);
-      return context.queries.search(q, { ...options, after, signal: context.signal }, context.caller.user);
-    },
+    handle: ({ queries, query: { q, ...options }, caller, signal }) =>
+      queries.search(q, { ...options, signal }, caller.user),
   }),
 };

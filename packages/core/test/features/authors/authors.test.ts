@@ -162,9 +162,9 @@ it("[WHO7] authors follow a rename and a rename back, and a copy belongs to the 
   await append(peer, "a", "Ann. ", "ann");
   await append(peer, "a", "Bob.", "bob");
   const runs = await runsOf(peer);
-  await peer.rename("a", "b", { principal: "carol" });
+  await peer.rename("a", "b");
   expect(await runsOf(peer, "b")).toEqual(runs);
-  await peer.rename("b", "a", { principal: "carol" });
+  await peer.rename("b", "a");
   expect(await runsOf(peer)).toEqual(runs);
   await peer.copy("a", "c", { principal: "carol" });
   expect(await runsOf(peer, "c")).toEqual([["carol", "Ann. Bob."]]);

@@ -6,7 +6,7 @@ import { settle, startLine, startPeer, temporaryFolder } from "../../peers.ts";
 import { byName, call, cut, edit, filesWith } from "../versions/helpers.ts";
 
 const put = (peer, value, principal) => peer.writeRecords([{ name: "r", value }], { principal });
-const remove = (peer, user) => call(peer, "DELETE", "/documents/r?principal=other", { user });
+const remove = (peer, user) => call(peer, "DELETE", "/documents/r", { user });
 const fieldsOf = async (peer, options = {}, name = "r") =>
   Object.fromEntries((await peer.authors(name, options)).fields.map(({ path, by }) => [path.join("."), by ?? null]));
 const writersOf = async (peer) =>

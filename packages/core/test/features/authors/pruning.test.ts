@@ -66,8 +66,8 @@ it("[WHO22] moving a document back and forth does not multiply its records, and 
   await append(peer, "a", "Pumps", ANN);
   const { runs } = await peer.authors("a");
   for (let trip = 0; trip < 3; trip++) {
-    await peer.rename("a", "b", { principal: BOB });
-    await peer.rename("b", "a", { principal: BOB });
+    await peer.rename("a", "b");
+    await peer.rename("b", "a");
   }
   const scopesOf = (name) => recordsOf(data, name).map(({ scope }) => scope);
   expect({ a: scopesOf("a"), b: scopesOf("b") }).toEqual({ a: ["1", "7"], b: ["1", "5"] });

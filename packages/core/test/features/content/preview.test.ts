@@ -1,6 +1,6 @@
 /** Dry runs, and the warning about unknown options. */
 import { DOCUMENT_BYTES_MAX } from "@yarrow/protocol";
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { askPeer } from "../../ask.ts";
 import { startPeer, temporaryFolder } from "../../peers.ts";
 import { node, paragraph } from "@yarrow/content/test/editor.ts";
@@ -121,16 +121,11 @@ describe("a dry run", () => {
   });
 });
 
-it("[AGT13] an unknown option of a read or a write gives one warning, and is ignored", async () => {
+it("[AGT13] an unknown option of a read or a write is refused, unless it is undefined", async () => {
   const peer = await startPeer();
-  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => undefined);
-  onTestFinished(() => warn.mockRestore());
-  for (const words of ["one", "two"]) {
-    await peer.write("a", words, { format: "text", dryrun: true, unset: undefined });
-    expect((await peer.read("a", { format: "text", base: "any" })).content).toBe(words);
-  }
-  expect(warn.mock.calls.map(([message]) => message)).toEqual([
-    'peer.write has no option "dryrun", and ignores it',
-    'peer.read has no option "base", and ignores it',
-  ]);
+  await peer.write("a", "one", { format: "text", unset: undefined });
+  await expect(peer.write("a", "two", { format: "text", dryrun: true })).rejects.toThrow('has no option "dryrun"');
+  await expect(peer.read("a", { format: "text", base: "any" })).rejects.toThrow('has no option "base"');
+  await expect(peer.read("a", { format: "text", version: 2 })).rejects.toThrow("version must be a string");
+  expect((await peer.read("a", { format: "text" })).content).toBe("one");
 });
