@@ -77,5 +77,7 @@ it("[DBT1] createPeer waits for the copy of each space, however slow it is", LON
   const { starting, outcomes } = await enqueue(giver, { spaces, ...delays }, 2);
   release();
   expect(await outcomes).toEqual(["copy", "copy"]);
-  expect(namesAt(await starting, "wiki/")).toEqual(["wiki/home"]);
+  const receiver = await starting;
+  await receiver.ready();
+  expect(namesAt(receiver, "wiki/")).toEqual(["wiki/home"]);
 });
