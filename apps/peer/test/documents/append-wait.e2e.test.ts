@@ -49,7 +49,7 @@ test("[CLI32, LAG14] append writes a line on a writable peer, and reports where 
 
 test("[CLI32] append says so where the document has its content elsewhere", async () => {
   const words = ["append", "elsewhere", "one", "--data", folders.near];
-  expect((await say([...words, "--root", "default"])).stderr).toBe("");
+  await near.write("elsewhere", "A page.", { format: "markdown" });
   expect((await say(words)).stderr).toContain(
     'had no text root "body", so an editor bound to default will not show this line',
   );

@@ -92,14 +92,14 @@ test("text deleted at another peer reaches neither open nor new readers", LONG, 
   expect(await leaks(peer, data, written)).toEqual([]);
 });
 
-test("keepDeleted sends deleted text everywhere, until the peer is started without it", async () => {
+test("keepDeleted sends deleted text everywhere, until it is turned off", async () => {
   const data = temporaryFolder();
   const keeping = await startPeer({ data, keepDeleted: true });
   const written = await writeAndDelete(keeping, { padding: 20_000 });
   await keeping.compact();
   expect(await leaks(keeping, data, written)).toEqual(["fresh", "returning", "hocuspocus", "show", "past", "export"]);
   await keeping.close();
-  expect(await leaks(await startPeer({ data }), data, written)).toEqual([]);
+  expect(await leaks(await startPeer({ data, keepDeleted: false }), data, written)).toEqual([]);
 });
 
 test("[DOC90] a late edit to a deleted paragraph does not make compaction keep other deleted text", async () => {
