@@ -84,6 +84,12 @@ async function get({ url }, name) {
   return response.ok ? response.json() : response.status;
 }
 
+/** Resolves at the instance's own commit, while the request still waits for the writer. */
+async function putUnconfirmed(instance, name, value) {
+  void put(instance, name, value).catch(() => "refused");
+  await expect.poll(() => get(instance, name)).toEqual(value);
+}
+
 const settingsAt = async ({ url }) => (await fetch(`${url}/settings`)).json();
 
 async function changeSettings({ url }, fields) {
@@ -181,9 +187,9 @@ it.each(["SIGINT", "SIGTERM"])(
     const lasting = await startPeer({ cluster: "shop", key });
     const instance = await startInstance(key, [{ peerUrl: lasting.url }]);
     await lasting.pauseLinks(true);
-    await put(instance, "carts/1", { count: 1 });
+    await putUnconfirmed(instance, "carts/1", { count: 1 });
     instance.signal(first);
-    await until(async () => (await put(instance, "carts/2", {}).catch(() => "refused")) !== 204);
+    await until(async () => (await get(instance, "carts/1").catch(() => "refused")).count === undefined);
     const stopped = instance.stop();
     await lasting.pauseLinks(false);
     expect(await stopped).toBe(0);
@@ -197,7 +203,7 @@ it("[EPH14] an instance that restarts on its folder hands over after a signal th
   const others = [{ peerUrl: lasting.url }];
   const crashed = await startInstance(key, others, { data });
   await lasting.pauseLinks(true);
-  expect(await put(crashed, "carts/1", { count: 1 })).toBe(204);
+  await putUnconfirmed(crashed, "carts/1", { count: 1 });
   crashed.signal("SIGKILL");
   await crashed.exited;
 

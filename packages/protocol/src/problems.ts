@@ -74,6 +74,12 @@ export const PROBLEMS = {
     title: "A consumer is failing or behind",
     remedy: "Fix the handler that was given to `peer.consume`. Its events are kept and retried.",
   },
+  /** A write has waited too long for other peers to confirm it. */
+  copies: {
+    message: "too few peers confirm copies; writes are not acknowledged",
+    title: "Writes are waiting for other peers",
+    remedy: "Bring back the missing peers, or restart this one with a lower `--copies`.",
+  },
   /** The background check has found damage in the database file. */
   damage: {
     message: "the database file is damaged and needs a repair",

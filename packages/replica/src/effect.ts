@@ -3,6 +3,7 @@
  * committed. Performing them in order is therefore enough to never expose anything that is not durable.
  */
 import type { Incarnation, PeerId, ProcessId, Role, YarrowErrorCode, ClusterId } from "@yarrow/protocol";
+import type { AwaitedState } from "./copies/account.ts";
 import type { DocumentSize } from "./catalog/entry.ts";
 import type { LinkId, RequestId, SubscriberId, WorkId } from "./event.ts";
 import type { OutdatedPeer } from "./links/outdated-peers.ts";
@@ -191,6 +192,8 @@ export interface Created {
   readonly request: RequestId;
   /** In the order of the event's documents. */
   readonly creations: readonly Creation[];
+  /** Those that were created, for `await-states`. */
+  readonly states: readonly AwaitedState[];
 }
 
 /** `declined`: nothing was written, and only an ordinary edit can decide the write. `failed`: its commit failed. */
@@ -452,6 +455,8 @@ export type Fact =
   | { readonly kind: "copies-skipped"; readonly edits: number }
   | { readonly kind: "copies-degraded"; readonly wanted: number; readonly waiting: number; readonly name: string }
   | { readonly kind: "copies-recovered"; readonly ms: number }
+  /** Whether a write has waited for its copies for the policy's timeout, and keeps waiting. Sent when that changes. */
+  | { readonly kind: "copies-overdue"; readonly isOverdue: boolean }
   | { readonly kind: "broadcast-sent"; readonly messages: number; readonly bytes: number }
   | {
       readonly kind: "broadcast-received";

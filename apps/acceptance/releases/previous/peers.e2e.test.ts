@@ -72,7 +72,7 @@ describe.for([
   });
 
   it("[HND25] an ephemeral peer hands its data over", async () => {
-    const [ephemeral, lasting] = await startPair(["--ephemeral", "2m"], []);
+    const [ephemeral, lasting] = await startPair(["--ephemeral", "2m", "--copies", "0"], []);
     await workAlone(ephemeral, lasting);
     const resume = ephemeral.logged("closing").then(() => lasting.yarrow("link", "resume"));
     await Promise.all([ephemeral.stop(), resume]);

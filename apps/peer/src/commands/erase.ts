@@ -4,7 +4,7 @@
  */
 import type { ResultOf } from "@yarrow/core/command";
 import type { Command } from "commander";
-import { YarrowError } from "@yarrow/core/command";
+import { COPIES_MAX, YarrowError } from "@yarrow/core/command";
 import { withPeer } from "../control.ts";
 import { EXIT_CODES } from "../exit-code.ts";
 import type { ExitCode } from "../exit-code.ts";
@@ -13,13 +13,17 @@ import { printable } from "../terminal/paint.ts";
 import { count } from "../terminal/quantity.ts";
 import { withSpinner } from "../terminal/spinner.ts";
 import { missingDocument } from "./missing-document.ts";
-import { peerOptions } from "./options.ts";
+import { peerOptions, wholeArgument } from "./options.ts";
 import type { ControlOptions } from "./options.ts";
 import { examples, addHelp } from "./help.ts";
 import type { Block } from "./help.ts";
 
 type Report = ResultOf<"POST /erase/{name}">;
 type OtherPeer = Report["peers"][number];
+
+interface EraseOptions extends ControlOptions {
+  readonly copies?: number;
+}
 
 export function defineErase(command: Command, end: (code: ExitCode) => void): void {
   command
@@ -28,20 +32,26 @@ export function defineErase(command: Command, end: (code: ExitCode) => void): vo
         "content is left in this peer's files, and lists the copies that it could not reach. The document's name is not erased.",
     )
     .argument("<name>", "document name (not URL-encoded)")
-    .action(async (name: string, options: ControlOptions) => end(await erase(name, options)));
+    .option(
+      "--copies <n>",
+      "wait until this many other peers have the erasure (default: the peer's --copies setting)",
+      wholeArgument(0, COPIES_MAX),
+    )
+    .action(async (name: string, options: EraseOptions) => end(await erase(name, options)));
   peerOptions(command);
   addHelp(command, ...helpText);
 }
 
 const helpText: readonly Block[] = [
   "Erasure cannot be undone. It also removes anything that other peers write to the document before they learn of it. The command is safe to repeat.",
-  "With --json: {name, was, archive{url, objects}, peers[{peerId, name, url, state}], backups[], removedFile, formerNames[], renamedTo[]}. Exit code 1: the document never existed, or a backup or another program kept the database busy for two minutes. In that case the erasure completes when the reader finishes.",
+  "With --json: {name, was, archive{url, objects}, peers[{peerId, name, url, state}], backups[], removedFile, formerNames[], renamedTo[]}. Exit code 1: the document never existed, too few peers confirmed it within 10 s, or a backup or another program kept the database busy for two minutes. In the last case the erasure completes when the reader finishes.",
   examples("yarrow erase notes/private --data ./a"),
 ];
 
-async function erase(name: string, options: ControlOptions): Promise<ExitCode> {
+async function erase(name: string, options: EraseOptions): Promise<ExitCode> {
   return withPeer(options, async (peer) => {
-    const asked = peer.ask("POST /erase/{name}", { name }).catch(async (error: unknown) => {
+    const query = { copies: options.copies };
+    const asked = peer.ask("POST /erase/{name}", { name, query }).catch(async (error: unknown) => {
       const isMissing = error instanceof YarrowError && error.code === "YARROW_DOCUMENT_NOT_FOUND";
       throw isMissing ? await missingDocument(peer, name, error.message) : error;
     });

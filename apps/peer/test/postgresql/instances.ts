@@ -34,7 +34,8 @@ export async function startInstances(changes) {
     const peers = ports.slice(0, index).map((other) => `ws://127.0.0.1:${other}`);
     // The first one has a lasting disk.
     const ephemeral = index > 0 && { timeoutMs: 120_000 };
-    return new Instance(port, { cluster: "wiki", key, peers, ephemeral }, changes);
+    // The instances also write while they are cut off.
+    return new Instance(port, { cluster: "wiki", key, peers, ephemeral, durability: { copies: 0 } }, changes);
   });
   for (const instance of instances) await instance.deploy();
   return instances;

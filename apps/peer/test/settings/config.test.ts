@@ -69,7 +69,6 @@ describe("precedence", () => {
       discovery: true,
       compression: true,
       durability: "full",
-      copies: 0,
       "when-missing": "wait",
       "copies-timeout": 10_000,
       "backup-every": 3_600_000,

@@ -17,16 +17,19 @@ export interface DurabilityOptions {
   /** How the local disk is synced; see `PeerOptions.durability`. Default `full`. */
   readonly synchronous?: "full" | "normal";
   /**
-   * How many other peers must commit an edit before it is acknowledged to a client or `saved()` resolves: 0 (default)
-   * to 64.
+   * How many other peers must commit an edit or a deletion before it is acknowledged: 0 to 64. The default is 0, but an
+   * `ephemeral` peer waits for one copy while a writer is linked, or once it has linked with a lasting writer.
    */
-  readonly copies?: number;
+  readonly copies?: number | undefined;
   /**
    * What to do when too few peers acknowledge. `wait` (default) waits indefinitely. `degrade` acknowledges without them
    * after `timeoutMs`, until they are back.
    */
   readonly whenMissing?: "wait" | "degrade";
-  /** Milliseconds to wait before degrading. Default 10,000. */
+  /**
+   * Milliseconds to wait before degrading, or before reporting the problem `copies`. An `ephemeral` peer without `copies`
+   * then also fails the call. Default 10,000.
+   */
   readonly timeoutMs?: number;
 }
 
@@ -135,8 +138,9 @@ export interface PeerOptions<Doc = Y.Doc> {
   readonly catchUp?: boolean | undefined;
   /**
    * While the disk is too full to store other peers' changes and a linked writer has space, closes the sessions, refuses
-   * clients and fails `/readyz`. Set it on all peers, and only if users can reach the others. The embedded methods, links
-   * and the admin address keep working. Default false.
+   * clients and fails `/readyz`. The embedded methods, links and the admin address keep working. By default, only a
+   * writer with the same `key` counts, on a link that is not metered. With true, any writer does: set that on all peers,
+   * and only if users can reach the others.
    */
   readonly failoverWhenFull?: boolean | undefined;
   /**

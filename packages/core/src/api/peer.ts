@@ -119,7 +119,10 @@ export interface Peer<Doc = Y.Doc, Listen = any>
    * YARROW_PASSAGE_AMBIGUOUS, YARROW_STREAM_STOPPED, YARROW_PEER_BUSY, and those of `importUpdate`.
    */
   write(name: string, content: unknown, options: ContentWriteOptions): Promise<WriteResult>;
-  /** Deletes a document on all peers. Resolves to true if it existed. Errors: YARROW_FOLLOWER, YARROW_STORE_FULL. */
+  /**
+   * Deletes a document on all peers, and waits for copies as a write does. Resolves to true if it existed.
+   * Errors: YARROW_FOLLOWER, YARROW_STORE_FULL, YARROW_COPIES_MISSING (deleted here; repeat the call to wait again).
+   */
   delete(name: string): Promise<boolean>;
   /**
    * With `expects`, it fails with YARROW_DOCUMENT_CHANGED unless the document has that fingerprint on this peer. `moved` adds
@@ -129,12 +132,14 @@ export interface Peer<Doc = Y.Doc, Listen = any>
   delete(name: string, options?: DeleteOptions): Promise<boolean>;
   /**
    * Permanently erases a document and its history on all peers, even if it was already deleted. Only its name remains.
-   * Resolves once this peer has scrubbed the content from its files. The signal cancels only the wait.
+   * Resolves once this peer has scrubbed the content from its files, and the required copies have the erasure. The signal
+   * cancels only the wait.
    * Errors: YARROW_DOCUMENT_NOT_FOUND (the name was never used), YARROW_FOLLOWER, YARROW_STORE_FULL,
+   * YARROW_COPIES_MISSING (erased here, but not confirmed within `timeoutMs`, by default 10 s),
    * YARROW_DOCUMENT_CHANGED (`expects` does not match), YARROW_TIMEOUT (erased, but scrubbing took longer than
    * `timeoutMs`, by default 2 minutes, or the document was renamed to a name that has not reached this peer yet).
    */
-  erase(name: string, options?: Pick<WriteOptions, "expects" | "timeoutMs" | "signal">): Promise<EraseReport>;
+  erase(name: string, options?: Omit<WriteOptions, "principal">): Promise<EraseReport>;
   /**
    * Resolves when the `store` hook has saved the document's current state or its deletion, without the usual debounce.
    * A row that has been rewritten wins, as in any store. Errors: YARROW_TIMEOUT, YARROW_LOAD_REFUSED, YARROW_LOAD_FAILED,
@@ -349,6 +354,6 @@ export interface PeerEvents {
 }
 
 /** The options of `peer.delete`. */
-export interface DeleteOptions extends Pick<WriteOptions, "expects" | "principal"> {
+export interface DeleteOptions extends WriteOptions {
   readonly moved?: { readonly files: readonly Pick<FileInfo, "id" | "sha256">[] } | undefined;
 }

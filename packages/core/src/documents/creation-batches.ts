@@ -4,8 +4,9 @@
  *
  * 1. One batch is under way at a time, so a step is no longer with many callers than with one.
  * 2. A batch is sent when it is full or has stopped growing, and after the live edits that have arrived meanwhile.
+ * 3. Its documents wait for their copies together, and the next batch does not wait for that.
  */
-import type { Created, Creation, NewDocument } from "@yarrow/replica";
+import type { Copies, Created, Creation, NewDocument } from "@yarrow/replica";
 import { nextTurn } from "../base/time/background.ts";
 import type { HandleHost } from "./document-handle.ts";
 
@@ -14,25 +15,31 @@ export const BATCH_DOCUMENTS_MAX = 170;
 const BATCH_BYTES_MAX = 128 * 1024;
 
 type Host = Pick<HandleHost, "requests" | "committed">;
+type AskCopies = (states: Created["states"]) => Promise<Copies> | undefined;
+
+/** `copied` settles when the batch has its required copies. It is undefined if none are required. */
+export type BatchedCreation = Creation & { readonly copied: Promise<Copies> | undefined };
 
 interface Waiting {
   readonly document: NewDocument;
   readonly signal: AbortSignal | undefined;
-  readonly resolve: (creation: Creation) => void;
+  readonly resolve: (creation: BatchedCreation) => void;
   readonly reject: (reason: unknown) => void;
 }
 
 export class CreationBatches {
   readonly #host: Host;
+  readonly #askCopies: AskCopies;
   readonly #waiting: Waiting[] = [];
   #isRunning = false;
 
-  constructor(host: Host) {
+  constructor(host: Host, askCopies: AskCopies) {
+    this.#askCopies = askCopies;
     this.#host = host;
   }
 
   /** Resolves after the commit. The signal counts until the batch is sent. Errors: YARROW_PEER_CLOSED, its reason. */
-  create(document: NewDocument, signal: AbortSignal | undefined): Promise<Creation> {
+  create(document: NewDocument, signal: AbortSignal | undefined): Promise<BatchedCreation> {
     return new Promise((resolve, reject) => {
       this.#waiting.push({ document, signal, resolve, reject });
       if (!this.#isRunning) void this.#run();
@@ -74,8 +81,9 @@ export class CreationBatches {
     const { requests } = this.#host;
     const documents = batch.map(({ document }) => document);
     try {
-      const { creations } = await requests.ask<Created>((request) => ({ type: "create", request, documents }));
-      batch.forEach(({ resolve }, index) => resolve(creations[index]!));
+      const { creations, states } = await requests.ask<Created>((request) => ({ type: "create", request, documents }));
+      const copied = states.length > 0 ? this.#askCopies(states) : undefined;
+      batch.forEach(({ resolve }, index) => resolve({ ...creations[index]!, copied }));
     } catch (error) {
       for (const { reject } of batch) reject(error);
     }

@@ -50,7 +50,7 @@ export class CopiesMissingError extends YarrowError {
   readonly reached: readonly PeerId[];
   constructor(message: string, wanted: number, reached: readonly PeerId[]) {
     super("YARROW_COPIES_MISSING", message, {
-      hint: "The edits are safe on this peer and will replicate as soon as other peers are reachable.",
+      hint: "The write is on this peer's disk, and replicates as soon as other peers are reachable. Repeat it to wait again.",
     });
     this.wanted = wanted;
     this.reached = reached;
@@ -71,6 +71,8 @@ export interface HandleHost {
   token(subscriber: SubscriberId, name: string): string;
   /** How many other peers must commit an edit before it is acknowledged. */
   readonly copiesWanted: number;
+  /** How long a committed edit waits for those peers if the call has no timeout. Undefined if there is no limit. */
+  readonly copiesLimitMs?: number | undefined;
   /** Why the peer's role forbids its own writes, or a user's write to `name`. Undefined if it allows them. */
   refusal(name?: string): RoleRefusal | undefined;
   /** Whether the peer currently rejects local changes. */
@@ -308,11 +310,15 @@ export class LiveDocument implements DocumentHandle {
       throw refusal;
     }
     if (copies === undefined) {
-      const wanted = this.#host.copiesWanted;
+      const { copiesWanted: wanted, copiesLimitMs } = this.#host;
+      const limitMs = timeoutMs ?? copiesLimitMs;
       const where = `${wanted} other ${wanted === 1 ? "peer" : "peers"}`;
       const late = (): Error =>
-        new CopiesMissingError(`${this.name}: not on ${where} within ${timeoutMs} ms`, wanted, []);
-      return this.#edits.reach("saved", { signal, timeoutMs, late });
+        new CopiesMissingError(`${this.name}: not on ${where} within ${limitMs} ms`, wanted, []);
+      const edits = this.#edits.sent;
+      // The peer's limit is for other peers, so it must not run while the own disk is slow.
+      if (limitMs !== timeoutMs) await this.#edits.reach("committed", { signal, late });
+      return this.#edits.reach("saved", { signal, timeoutMs: limitMs, late, edits });
     }
     await this.#edits.reach("committed", { signal, late: () => closedError(this.name) });
     // Skip the wait if the copies were already confirmed or nothing was written.

@@ -56,9 +56,12 @@ export class EditAccount {
       readonly signal?: AbortSignal | undefined;
       readonly timeoutMs?: number | undefined;
       readonly late: () => Error;
+      /** Waits for only this many edits, as counted by `sent`. */
+      readonly edits?: number;
     },
   ): Promise<void> {
-    if (this.#reached[goal] >= this.#sent) return Promise.resolve();
+    const edits = Math.min(options.edits ?? this.#sent, this.#sent);
+    if (this.#reached[goal] >= edits) return Promise.resolve();
     const { signal, timeoutMs, late } = options;
     return new Promise((resolve, reject) => {
       const giveUp = (reason: unknown): void => {
@@ -75,7 +78,7 @@ export class EditAccount {
       };
       const waiter: Waiter = {
         goal,
-        edits: this.#sent,
+        edits,
         resolve: () => settle(resolve),
         reject: (reason) => settle(() => reject(reason)),
       };

@@ -60,7 +60,7 @@ export class SingleEdit implements HandleLike {
   readonly #options: Acting;
   readonly #subscriber: SubscriberId;
   readonly #settle: Settle;
-  readonly #timer: NodeJS.Timeout | undefined;
+  #timer: NodeJS.Timeout | undefined;
   #progress: Progress = "attaching";
   #transition: Transition | undefined;
   readonly #onAbort = (): void => this.#giveUp(this.#options.signal?.reason);
@@ -84,8 +84,7 @@ export class SingleEdit implements HandleLike {
     });
     const { timeoutMs, signal } = options;
     signal?.addEventListener("abort", this.#onAbort, { once: true });
-    if (timeoutMs === undefined) return;
-    this.#timer = setTimeout(() => this.#giveUp(this.#late(timeoutMs)), Math.min(timeoutMs, TIMER_MS_MAX));
+    this.#limit(timeoutMs);
   }
 
   /** See `Writer.submit`. */
@@ -112,7 +111,8 @@ export class SingleEdit implements HandleLike {
     this.#transition = transition;
     this.#edit.onCommitted?.();
     if (this.#options.copies !== undefined) void this.#copied(this.#options.copies);
-    else if (!waits) this.#succeed();
+    else if (waits) this.#limit(this.#host.copiesLimitMs);
+    else this.#succeed();
   }
 
   confirmed(): void {
@@ -140,6 +140,12 @@ export class SingleEdit implements HandleLike {
   delivered(): void {}
 
   rebound(): void {}
+
+  /** The first limit applies. */
+  #limit(timeoutMs: number | undefined): void {
+    if (timeoutMs === undefined || this.#timer !== undefined) return;
+    this.#timer = setTimeout(() => this.#giveUp(this.#late(timeoutMs)), Math.min(timeoutMs, TIMER_MS_MAX));
+  }
 
   #succeed(): void {
     this.#leave({ state: "saved", token: this.#host.token(this.#subscriber, this.name), transition: this.#transition });

@@ -15,10 +15,11 @@
  * 2. Only `change` continues this process's client ids (`own-clients.ts`), so no two edits can claim the same clocks.
  * 3. Every write names its actor (`actor.ts`), and that of a user can fail with YARROW_WRITE_REFUSED.
  * 4. The replica refuses a user's edit of a document that awaits its refill, unless the edit comes from a copy.
+ * 5. `delete` resolves at the local commit. A call that answers a user must then wait with `awaitCopies`.
  */
 import { PRINCIPAL_BYTES_MAX, YarrowError, isAlive } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
-import type { Copies, CopiesPolicy, DeleteDocument, Deleted, Expected } from "@yarrow/replica";
+import type { Copies, CopiesPolicy, Created, DeleteDocument, Deleted, Expected } from "@yarrow/replica";
 import * as Y from "yjs";
 import type { WriteOptions } from "../api/documents.ts";
 import type { ImportStateOptions, ImportStateResult } from "../api/transfer.ts";
@@ -56,6 +57,8 @@ export interface Reservation {
   readonly release: Release;
 }
 
+export type CopiesOptions = Pick<WriteOptions, "copies" | "timeoutMs" | "signal">;
+
 export interface StateWrite {
   /** The stored name, which may be a reserved one. */
   readonly name: string;
@@ -86,20 +89,15 @@ export class Writer {
   /** Whether a rule of the `validate` option checks the writes to a name. */
   readonly hasRule: (name: string) => boolean;
   readonly #host: HandleHost;
-  readonly #policy: Partial<CopiesPolicy>;
+  readonly #policy: CopiesPolicy;
   readonly #locks = new NameLocks();
   readonly #own: OwnWritesTable;
   readonly #batches: CreationBatches;
 
-  constructor(
-    host: HandleHost,
-    policy: Partial<CopiesPolicy>,
-    hasRule: (name: string) => boolean,
-    caches: SpaceCaches,
-  ) {
+  constructor(host: HandleHost, policy: CopiesPolicy, hasRule: (name: string) => boolean, caches: SpaceCaches) {
     this.hasRule = hasRule;
     this.#own = new OwnWritesTable(caches);
-    this.#batches = new CreationBatches(host);
+    this.#batches = new CreationBatches(host, (states) => this.#askCopiesOf(states));
     this.#host = host;
     this.#policy = policy;
   }
@@ -107,8 +105,7 @@ export class Writer {
   /** Call it before any expensive work. Errors: YARROW_CONFIG_INVALID, YARROW_FOLLOWER, the signal's reason. */
   check(name: string, { principal, timeoutMs, signal }: WriteOptions = {}): void {
     checkPrincipal(principal);
-    if (timeoutMs !== undefined) checkTimeout(timeoutMs);
-    signal?.throwIfAborted();
+    checkWait({ timeoutMs, signal });
     const refusal = this.#host.refusal(name);
     if (refusal !== undefined) throw new YarrowError(refusal.code, `${name}: ${refusal.detail}`);
   }
@@ -149,11 +146,11 @@ export class Writer {
 
   /**
    * Takes a document's lock for `create`, and the caller must release it. Returns undefined if the lock is held, or if
-   * the write needs more than a batch does, which carries only names, updates and authors, and waits for no copies.
+   * the write needs more than a batch does, which carries only names, updates and authors, and waits as the policy says.
    */
   reserve(name: string, { expects, copies, timeoutMs }: WriteOptions): Reservation | undefined {
     if (expects !== undefined || copies !== undefined || timeoutMs !== undefined) return undefined;
-    if (this.#host.copiesWanted > 0 || this.hasRule(name)) return undefined;
+    if (this.hasRule(name)) return undefined;
     const release = this.#locks.tryHold(name);
     return release && { name, release };
   }
@@ -161,13 +158,23 @@ export class Writer {
   /**
    * Creates a document in a batch with others, from an edit under derived client ids. Resolves to its token, or to
    * undefined if nothing was written and the caller must use `change`. Errors: those of `submit`.
+   * If it has to wait for copies, it releases the lock and calls `onCommitted` first.
    */
-  async create({ name }: Reservation, update: Uint8Array, options: Acting): Promise<string | undefined> {
+  async create(
+    { name, release }: Reservation,
+    update: Uint8Array,
+    options: Acting & Pick<Edit, "onCommitted">,
+  ): Promise<string | undefined> {
     const { principal = "", signal } = options;
     const creation = await this.#batches.create({ name, update, principal }, signal);
     switch (creation.outcome) {
       case "created":
         this.#own.recordCreation(name);
+        if (creation.copied !== undefined) {
+          release();
+          options.onCommitted?.();
+          this.#checkCopies(name, await creation.copied, {});
+        }
         return encodeTokenText(creation.token);
       case "declined":
         return undefined;
@@ -217,12 +224,12 @@ export class Writer {
     options: Acting<ImportStateOptions>,
     shown: string = write.name,
   ): Promise<ImportStateResult> {
-    const { by, copies, signal, force = true, timeoutMs: limitMs = COPIES_TIMEOUT_MS } = options;
-    const policy = this.#policy;
-    const degradesMs = copies === undefined && policy.whenMissing === "degrade" ? policy.timeoutMs : undefined;
-    const timeoutMs = Math.min(limitMs, degradesMs ?? limitMs);
+    const { by, copies, signal, force = true } = options;
+    const degrades = copies === undefined && this.#policy.whenMissing === "degrade";
+    const limitMs = this.#limitOf(options);
+    const timeoutMs = limitMs < Number.POSITIVE_INFINITY || degrades ? limitMs : COPIES_TIMEOUT_MS;
     const update = isAlive(write.incarnation) ? (write.update ?? EMPTY_UPDATE) : new Uint8Array();
-    const { failure, reached } = await this.#host.requests.ask<Copies>(
+    const answer = await this.#host.requests.ask<Copies>(
       (request) => ({
         type: "import",
         request,
@@ -237,18 +244,14 @@ export class Writer {
       }),
       { signal },
     );
-    if (failure === undefined) return { outcome: "merged" };
-    const { code, detail } = failure;
+    const { code, detail } = answer.failure ?? {};
     if (code === "YARROW_DOCUMENT_DELETED") return { outcome: "superseded" };
     if (code === "YARROW_DOCUMENT_EXISTS") {
       const hint = "Import it under another name, or force the import to let the later deletion win.";
       throw new YarrowError(code, `${shown}: ${detail}`, { hint });
     }
-    if (code !== "YARROW_COPIES_MISSING") throw failedWrite(shown, failure);
-    if (timeoutMs === degradesMs) return { outcome: "merged" };
-    const wanted = copies ?? this.#host.copiesWanted;
-    const message = `${shown}: committed here, but only ${reached.length} of ${wanted} other peers confirmed it within ${timeoutMs} ms`;
-    throw new CopiesMissingError(message, wanted, reached);
+    this.#checkCopies(shown, answer, { copies, timeoutMs });
+    return { outcome: "merged" };
   }
 
   /** Resolves to whether the document existed. Errors: YARROW_FOLLOWER, YARROW_DOCUMENT_CHANGED, YARROW_STORE_FULL. */
@@ -258,11 +261,52 @@ export class Writer {
     if (failure !== undefined) throw failedWrite(deletion.name, failure);
     return existed;
   }
+
+  /**
+   * Resolves once the required number of other peers have a document's present state, such as its deletion, and those
+   * of the lineage `records` that belong to it. Errors: YARROW_COPIES_MISSING, the signal's reason.
+   */
+  async awaitCopies(name: string, options: CopiesOptions = {}, records: readonly string[] = []): Promise<void> {
+    if ((options.copies ?? this.#policy.copies) === 0) return;
+    const { copies, signal } = options;
+    const wait = { type: "await-document", copies, timeoutMs: this.#limitOf(options) } as const;
+    const ask = (one: string): Promise<Copies> =>
+      this.#host.requests.ask<Copies>((request) => ({ ...wait, request, name: one }), { signal });
+    const answers = await Promise.all([name, ...records].map(ask));
+    for (const answer of answers) this.#checkCopies(name, answer, options);
+  }
+
+  #askCopiesOf(states: Created["states"]): Promise<Copies> | undefined {
+    if (this.#policy.copies === 0) return undefined;
+    const timeoutMs = this.#limitOf({});
+    return this.#host.requests.ask<Copies>((request) => ({ type: "await-states", request, states, timeoutMs }));
+  }
+
+  #limitOf({ copies, timeoutMs }: CopiesOptions): number {
+    const defaultMs = copies === undefined ? this.#host.copiesLimitMs : COPIES_TIMEOUT_MS;
+    return timeoutMs ?? defaultMs ?? Number.POSITIVE_INFINITY;
+  }
+
+  #checkCopies(name: string, { failure, reached }: Copies, options: CopiesOptions): void {
+    if (failure === undefined) return;
+    if (failure.code !== "YARROW_COPIES_MISSING") throw failedWrite(name, failure);
+    const wanted = options.copies ?? this.#policy.copies;
+    const limitMs = this.#limitOf(options);
+    const when = Number.isFinite(limitMs) ? ` within ${limitMs} ms` : `; ${failure.detail}`;
+    const message = `${name}: committed here, but only ${reached.length} of ${wanted} other peers confirmed it${when}`;
+    throw new CopiesMissingError(message, wanted, reached);
+  }
 }
 
 export function checkPrincipal(principal: unknown = ""): string {
   if (typeof principal === "string" && Buffer.byteLength(principal) <= PRINCIPAL_BYTES_MAX) return principal;
   throw new YarrowError("YARROW_CONFIG_INVALID", `principal must have at most ${PRINCIPAL_BYTES_MAX} bytes of text`);
+}
+
+/** Errors: YARROW_CONFIG_INVALID, the signal's reason. */
+export function checkWait({ timeoutMs, signal }: CopiesOptions): void {
+  if (timeoutMs !== undefined) checkTimeout(timeoutMs);
+  signal?.throwIfAborted();
 }
 
 export function deletedMeanwhile(name: string): YarrowError {

@@ -87,6 +87,7 @@ const LOG_ENTRIES: { readonly [K in Fact["kind"]]: LogEntry | undefined } = {
   "catch-up-overdue": { level: "warn", message: "this new peer stays unready until it has completed its initial sync" },
   "copies-confirmed": undefined,
   "copies-skipped": undefined,
+  "copies-overdue": undefined,
   "copies-degraded": {
     level: "warn",
     message: "too few peers confirm copies; edits are now acknowledged without waiting for them",

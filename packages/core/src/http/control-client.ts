@@ -151,8 +151,8 @@ class PeerClient implements AsyncDisposable {
     return this.ask("POST /revert/{name}", { name, query: { at: atMs, ...options } });
   }
 
-  async delete(name: string): Promise<boolean> {
-    return (await this.ask("DELETE /documents/{name}", { name })).deleted;
+  async delete(name: string, query: Pick<RevertOptions, "copies" | "timeoutMs"> = {}): Promise<boolean> {
+    return (await this.ask("DELETE /documents/{name}", { name, query })).deleted;
   }
 
   compact(): Promise<CompactReport> {

@@ -79,6 +79,7 @@ export function countFact(to: Instruments, fact: Fact): void {
     case "rolled-back-here":
       return to.add("yarrow_rollbacks_total", 1, { where: fact.kind === "rolled-back" ? "elsewhere" : "here" });
     case "copies-recovered":
+    case "copies-overdue":
     case "rollback-over":
     case "store-recovered":
     case "reconciliation-resumed":

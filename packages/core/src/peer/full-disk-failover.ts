@@ -2,17 +2,19 @@
  * Decides when a peer with a full disk sends its users to other peers (`failoverWhenFull`).
  *
  * 1. It does so only while it lacks changes that it could not store, and a linked writer reports that it is ready.
+ *    Unless the operator has said that users can reach every writer, only a sibling counts (`failoverTo`).
  * 2. Meanwhile it reports its own disk as full, even if small writes fit. So two peers never rely on each other for longer
  *    than a report takes, and when all disks are full, all serve reads.
  */
 import type { Fact, Replica } from "@yarrow/replica";
-import type { LogLine } from "../base/monitoring/log.ts";
 import type { Problems } from "../base/monitoring/problems.ts";
 import { performance } from "../base/time/performance.ts";
 import { onInterval } from "../base/time/shared-timer.ts";
+import { formatKey } from "../members/credentials.ts";
 import type { SessionSockets } from "../sessions/session-sockets.ts";
 import type { DiskSpace } from "../store/disk-space/disk-space.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
+import type { CheckedOptions } from "./options.ts";
 
 /** Clients and anonymous health checks see this text. */
 const DISK_FULL = "this peer's disk is full, and it lacks changes that another peer has";
@@ -27,7 +29,8 @@ export interface FailoverParts {
   readonly store: Pick<SqliteStore, "full" | "syncs">;
   readonly replica: Pick<Replica, "status" | "sites">;
   readonly clock: () => number;
-  readonly options: { readonly log: (line: LogLine) => void };
+  readonly options: Pick<CheckedOptions, "log" | "failoverTo">;
+  readonly credentials: { readonly publicKey: Uint8Array };
   readonly sessions: Pick<SessionSockets, "sendElsewhere">;
   readonly diskSpace: DiskSpace;
   readonly problems: Problems;
@@ -69,12 +72,15 @@ export class FullDiskFailover {
   }
 
   #check(): void {
-    const { store, replica, clock } = this.#parts;
+    const { store, replica, clock, options, credentials } = this.#parts;
     // During a sync, reading the status would block the event loop until the disk answers.
     if (this.#failedAtMs === undefined || store.syncs.isBusy) return;
     const sinceFailureMs = performance.now() - this.#failedAtMs;
     const links = replica.sites(replica.status(clock()), clock()).links.filter(({ feedsUs }) => feedsUs);
-    const ready = links.filter(({ role, health }) => role === "writer" && health?.state === "ready");
+    const ownKey = formatKey(credentials.publicKey);
+    const siblings = links.filter(({ publicKey, metered }) => publicKey === ownKey && !metered);
+    const reachable = options.failoverTo === "siblings" ? siblings : links;
+    const ready = reachable.filter(({ role, health }) => role === "writer" && health?.state === "ready");
     // A peer that is full too keeps differing, even if this one has all of its changes.
     const sources = ready.length > 0 ? ready : links;
     const isBehind =

@@ -9,6 +9,9 @@ import { BRIEF, namesAt, NOWHERE, openLinks, PATIENT, put, start, startReady, st
 
 const FAILED = { code: "YARROW_HANDOVER_FAILED" };
 
+/** Without copies, only the hand-over saves what an instance has acknowledged during an outage. */
+const UNCOPIED = { durability: { copies: 0 } };
+
 async function cutOff(lasting) {
   await lasting.pauseLinks(true);
   await until(() => openLinks(lasting) === 0);
@@ -26,7 +29,7 @@ it.each([undefined, { shop: {}, wiki: {} }])(
   async (spaces) => {
     const lasting = await start([], { spaces, durability: "normal" });
     for (const name of ["deleted", "erased", "kept"]) await put(lasting, `shop/${name}`);
-    const instance = await startReady([lasting], { spaces });
+    const instance = await startReady([lasting], { ...UNCOPIED, spaces });
     await cutOff(lasting);
     await instance.delete("shop/deleted");
     await instance.erase("shop/erased");
@@ -64,7 +67,7 @@ it.each([
 it("[EPH4] edits follow a concurrent rename, and are kept after a concurrent deletion", async () => {
   const lasting = await start();
   for (const name of ["renamed", "deleted"]) await put(lasting, name, { a: 1 });
-  const instance = await startReady([lasting]);
+  const instance = await startReady([lasting], UNCOPIED);
   await cutOff(lasting);
   for (const name of ["renamed", "deleted"]) await put(instance, name, { a: 1, late: true });
   await lasting.rename("renamed", "target");
@@ -81,7 +84,7 @@ it("[EPH4] updates that wait for their dependencies are handed over too", async 
   doc.on("update", (update) => updates.push(update));
   for (const word of ["one ", "two ", "three"]) doc.getText("body").insert(doc.getText("body").length, word);
   const lasting = await start();
-  const instance = await startReady([lasting]);
+  const instance = await startReady([lasting], UNCOPIED);
   await cutOff(lasting);
   for (const update of [updates[0], updates[2]]) await instance.importUpdate("page", update);
   expect(instance.status().documents.pending).toBe(1);
@@ -166,7 +169,7 @@ it("[EPH6] an empty store and a follower do not wait, but a demoted writer does"
   await put(lasting, "first");
   const follower = await startReady([lasting], { ephemeral: BRIEF, role: "follower" });
   const delivered = await startReady([lasting]);
-  const stranded = await startReady([lasting], { ephemeral: BRIEF });
+  const stranded = await startReady([lasting], { ...UNCOPIED, ephemeral: BRIEF });
   await put(delivered, "delivered");
   await until(() => namesAt(lasting).includes("delivered"));
   await cutOff(lasting);

@@ -112,7 +112,7 @@ it("[HOOK6] the check lets only a departed peer's event remain the last one", LO
   };
   const verified = run.verify(async () => {
     for (const name of ["a", "b"]) await report(here, "type", name);
-    await sites.restart(there, { ephemeral: { timeoutMs: WAIT_MS } });
+    await sites.restart(there, { ephemeral: { timeoutMs: WAIT_MS }, durability: { copies: 0 } });
     await there.host.ready();
     await run.heal();
     await sites.cut(there);

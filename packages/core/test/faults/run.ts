@@ -174,7 +174,7 @@ export function runDepartures(seed, departures) {
     for (let count = 0; count < departures; count++) {
       const site = random.pick(sites.all);
       for (const name of ["a", "b"]) await run.perform(OPERATIONS[0], site, { group: "plain", name, other: "c" });
-      await sites.restart(site, { ephemeral: { timeoutMs: WAIT_MS } });
+      await sites.restart(site, { ephemeral: { timeoutMs: WAIT_MS }, durability: { copies: 0 } });
       await run.heal();
       run.note(`cut off ${site.label}`);
       await sites.cut(site);

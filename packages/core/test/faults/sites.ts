@@ -148,7 +148,7 @@ export class Sites {
     rmSync(site.folder, { recursive: true });
     let isCopy = false;
     const log = ({ message }) => void (isCopy ||= message.startsWith("starting from a copy"));
-    await this.#start(site, { ephemeral: { timeoutMs: WAIT_MS }, log });
+    await this.#start(site, { ephemeral: { timeoutMs: WAIT_MS }, durability: { copies: 0 }, log });
     await site.host.ready();
     return isCopy;
   }

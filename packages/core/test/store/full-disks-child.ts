@@ -1,8 +1,12 @@
 /** Runs in a mount namespace of its own, and gives each peer a small file system. See `full-disks.e2e.test.ts`. */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { appendFileSync, mkdirSync, rmSync } from "node:fs";
+import { generateKeyPairSync } from "node:crypto";
+import { once } from "node:events";
+import { appendFileSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { createConnection, createServer } from "node:net";
 import { join } from "node:path";
+import { pipeline } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { connect } from "../../src/client/index.ts";
 import { createPeer } from "../../src/peer/create-peer.ts";
@@ -144,5 +148,34 @@ async function spaces() {
   assert.equal(host.saysAway(), false);
 }
 
-await { oneThenAll, spaces }[scenario]();
+/** A direct link on loopback is never metered. */
+async function tunnelTo(peer) {
+  const port = Number(new URL(peer.url).port);
+  const server = createServer((near) => pipeline(near, createConnection(port, "127.0.0.1"), near, () => undefined));
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  return `ws://127.0.0.1:${server.address().port}`;
+}
+
+async function siblings() {
+  const key = join(root, "peer.key");
+  const pem = generateKeyPairSync("ed25519").privateKey.export({ type: "pkcs8", format: "pem" });
+  writeFileSync(key, pem, { mode: 0o600 });
+  const office = await startSite("office", { key, discovery: false });
+  const shop = { key, discovery: false, peers: [office.peer.url] };
+  const full = [
+    await startSite("refusing", { ...shop, failoverWhenFull: false }),
+    await startSite("metered", { ...shop, metered: true, peers: [await tunnelTo(office.peer)] }),
+    await startSite("sibling", shop),
+  ];
+  await office.peer.write("note", "tea", TEXT);
+  await until("all have it", async () => (await statuses("/documents/note")).every((status) => status === 200));
+  for (const site of full) await exhaust(site, office);
+  await untilReady("only the sibling steps aside", 200, 200, 200, 503);
+  assert.deepEqual(
+    full.map((site) => site.count("turning clients away")),
+    [0, 0, 1],
+  );
+}
+
+await { oneThenAll, spaces, siblings }[scenario]();
 process.exit(0);

@@ -39,7 +39,16 @@ export interface Authored {
   readonly edits: number;
 }
 
+/** What other peers must have of a document. A later incarnation counts too. */
+export interface AwaitedState {
+  readonly name: string;
+  readonly incarnation: Incarnation;
+  readonly contribution: Contribution;
+}
+
 export class Account {
+  /** The name, if it tracks subscribers' edits. Otherwise it includes the incarnation, whose end the account outlasts. */
+  readonly key: string;
   readonly name: string;
   readonly incarnation: Incarnation;
   /** Oldest first. */
@@ -50,7 +59,8 @@ export class Account {
   waitMs = 0;
   #next = 1;
 
-  constructor(name: string, incarnation: Incarnation) {
+  constructor(key: string, name: string, incarnation: Incarnation) {
+    this.key = key;
     this.name = name;
     this.incarnation = incarnation;
   }

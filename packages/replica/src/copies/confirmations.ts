@@ -8,6 +8,7 @@
  * 2. A document's edits are confirmed in commit order.
  * 3. In degraded mode, edits are acknowledged immediately but still queried. The mode starts when an edit has waited
  *    for `timeoutMs`. It ends automatically once answers arrive again and nothing has waited that long.
+ * 4. When the automatic policy stops expecting a writer, all waiting edits are acknowledged, and no longer queried.
  *
  * All other subscribers see an edit as soon as it is committed here. The peers with copies show it to their readers
  * immediately anyway, and any client that has seen it passes it to the next peer it connects to. The author's other
@@ -25,9 +26,11 @@ import { encodeContribution } from "../document/lattice/contribution.ts";
 import type { Lattice } from "../document/lattice/lattice.ts";
 import { mergeUpdates } from "../document/updates/merge.ts";
 import type { Effect } from "../effect.ts";
-import type { SubscriberId } from "../event.ts";
+import type { AwaitStates, RequestId, SubscriberId } from "../event.ts";
 import { Account } from "./account.ts";
-import type { Batch, Wrote, Authored } from "./account.ts";
+import type { Batch, Wrote, Authored, AwaitedState } from "./account.ts";
+import type { ExpectedWriter } from "./expected-writer.ts";
+import { StateWaits } from "./state-waits.ts";
 import type { Gossip } from "../gossip/gossip.ts";
 import { Unconfirmed } from "./unconfirmed.ts";
 
@@ -40,6 +43,9 @@ const ASKS_PER_TICK_MAX = 500;
 const ACKNOWLEDGERS_MAX = 256;
 /** Repeated queries per document for which answers are still accepted. */
 const REPEATS_MAX = 8;
+
+const NO_STARTS: Authored["starts"] = new Map();
+const NO_WRITERS: ReadonlyMap<SubscriberId, Wrote> = new Map();
 
 export interface CopiesStatus {
   readonly wanted: number;
@@ -65,6 +71,7 @@ interface Question {
 export interface ConfirmationsParts {
   readonly config: ReplicaConfig;
   readonly copiesPolicy: CopiesPolicy;
+  readonly expectedWriter: ExpectedWriter;
   readonly gossip: Gossip;
   readonly processId: ProcessId;
   readonly peerId: PeerId;
@@ -79,7 +86,11 @@ export class Confirmations {
   readonly #questions = new Map<number, Question>();
   readonly #unasked = new Set<Account>();
   readonly #unconfirmed: Unconfirmed;
+  readonly #waits: StateWaits;
   readonly #acknowledgers = new Map<PeerId, number>();
+  #isActive: boolean;
+  /** True while a write has waited for `timeoutMs` in synchronous mode. */
+  #isOverdue = false;
   #degradedAt: number | undefined;
   /** True if a batch has been confirmed since the peer degraded. */
   #hopeful = false;
@@ -90,11 +101,13 @@ export class Confirmations {
   constructor(parts: ConfirmationsParts) {
     this.#parts = parts;
     this.#unconfirmed = new Unconfirmed(parts.config, parts.later);
+    this.#waits = new StateWaits(parts.emit);
+    this.#isActive = parts.copiesPolicy.copies > 0 && parts.copiesPolicy.isAutomatic !== true;
   }
 
-  /** True if the policy requires copies. */
+  /** True if the policy requires copies now. */
   get active(): boolean {
-    return this.#parts.copiesPolicy.copies > 0;
+    return this.#isActive;
   }
 
   /** True if new edits must wait for copies. */
@@ -116,13 +129,36 @@ export class Confirmations {
     let account = this.#accounts.get(document.name);
     if (account === undefined) {
       if (this.#accounts.size >= this.#parts.config.copiesDocumentsMax) return this.#overflow(wrote, now);
-      account = this.#open(document.name, document.incarnation, now);
+      account = this.#open(document.name, document, now);
     }
     if (this.synchronous) account.add(authored, wrote, now);
     else account.add({ ...authored, starts: new Map() }, new Map(), now);
     if (account.asked < (this.synchronous ? this.#parts.config.copiesQuestionsMax : 1)) this.#askSoon(account);
     if (!this.synchronous) return [];
     return [...wrote].flatMap(([subscriber, one]) => (this.#unconfirmed.hold(subscriber, one) ? [] : [subscriber]));
+  }
+
+  /**
+   * Answers the request with a `copies` effect once the policy is met for these committed states, or fails it after
+   * `timeoutMs`. The states are queried until they are confirmed, even then.
+   */
+  awaitStates({ request, states, timeoutMs }: Omit<AwaitStates, "type">, now: number): void {
+    const { config, copiesPolicy } = this.#parts;
+    if (!this.active || states.length === 0) return this.#waits.add(request, [], now);
+    const isFull = this.#accounts.size >= config.copiesDocumentsMax || this.#waits.size >= config.copyRequestsMax;
+    if (isFull && this.synchronous) {
+      if (copiesPolicy.whenMissing === "wait")
+        return this.#waits.fail(request, [], "too many writes are already waiting for copies");
+      this.#degrade(states[0]!.name, now);
+    }
+    const batches = isFull ? [] : states.map((state) => this.#track(state, now));
+    if (!this.synchronous) this.#skip(states.length);
+    this.#waits.add(request, this.synchronous ? batches : [], now + timeoutMs);
+    if (this.synchronous) this.#tickBy(now + timeoutMs);
+  }
+
+  cancel(request: RequestId): void {
+    this.#waits.cancel(request);
   }
 
   /** True if the subscriber has unconfirmed edits. */
@@ -150,7 +186,7 @@ export class Confirmations {
 
   /** Call when a damaged document has been rebuilt, and its authors are evicted. */
   rebuilt(name: string, intact: Lattice): void {
-    this.#accounts.get(name)?.limitTo(intact);
+    for (const account of this.#accounts.values()) if (account.name === name) account.limitTo(intact);
   }
 
   /** Lowers a document's clocks so that they exclude unconfirmed edits. */
@@ -184,9 +220,15 @@ export class Confirmations {
     if (this.#accounts.size > 0) this.#tickAt = now;
   }
 
+  /** The last expected writer may have gone. */
+  linkEnded(now: number): void {
+    if (this.#parts.copiesPolicy.isAutomatic === true && this.#accounts.size > 0) this.#tickAt = now;
+  }
+
   wake(now: number): void {
+    const { copiesPolicy, expectedWriter } = this.#parts;
+    if (copiesPolicy.isAutomatic === true) this.#setActive(expectedWriter.check());
     if (now < this.#tickAt) return;
-    const { copiesPolicy } = this.#parts;
     const limit = now - copiesPolicy.timeoutMs;
     const oldest = this.#oldest();
     if (this.synchronous && copiesPolicy.whenMissing === "degrade" && oldest !== undefined && oldest.since <= limit) {
@@ -195,6 +237,8 @@ export class Confirmations {
       this.#observe({ kind: "copies-recovered", ms: now - this.#degradedAt });
       this.#degradedAt = undefined;
     }
+    this.#noteOverdue(this.synchronous && oldest !== undefined && oldest.since <= limit);
+    this.#waits.expire(now);
     this.#askAgain(now);
     this.#tickAt = this.#nextTick(now);
   }
@@ -204,15 +248,16 @@ export class Confirmations {
   }
 
   status(now: number): CopiesStatus {
-    const { copies: wanted, whenMissing, timeoutMs } = this.#parts.copiesPolicy;
-    const oldest = this.#unconfirmed.edits === 0 ? undefined : this.#oldest();
+    const { copies, whenMissing, timeoutMs } = this.#parts.copiesPolicy;
+    const edits = this.#unconfirmed.edits + this.#waits.size;
+    const oldest = edits > 0 || this.#isOverdue ? this.#oldest() : undefined;
     return {
-      wanted,
+      wanted: this.active ? copies : 0,
       whenMissing,
       timeoutMs,
       state: !this.active ? "off" : this.synchronous ? "synchronous" : "degraded",
       waiting: {
-        edits: this.#unconfirmed.edits,
+        edits,
         documents: this.#accounts.size,
         oldestMs: oldest === undefined ? 0 : Math.max(0, now - oldest.since),
       },
@@ -224,11 +269,42 @@ export class Confirmations {
 
   // Waiting
 
-  #open(name: string, incarnation: Incarnation, now: number): Account {
-    const account = new Account(name, incarnation);
+  /** Invariant 4. */
+  #setActive(isActive: boolean): void {
+    if (isActive === this.#isActive) return;
+    this.#isActive = isActive;
+    if (isActive) return;
+    this.#degradedAt = undefined;
+    this.#noteOverdue(false);
+    // Wait for this batch to commit, because it may delete a document and evict its authors.
+    this.#parts.later(() => {
+      for (const account of this.#accounts.values()) {
+        for (const batch of account.batches) this.#letGo(batch);
+        this.#close(account);
+      }
+    });
+  }
+
+  #noteOverdue(isOverdue: boolean): void {
+    if (isOverdue === this.#isOverdue) return;
+    this.#isOverdue = isOverdue;
+    this.#observe({ kind: "copies-overdue", isOverdue });
+  }
+
+  #track(state: AwaitedState, now: number): Batch {
+    // No name contains this separator.
+    const key = `${state.name}\0${state.incarnation}`;
+    const account = this.#accounts.get(key) ?? this.#open(key, state, now);
+    const batch = account.add({ contribution: state.contribution, starts: NO_STARTS, edits: 1 }, NO_WRITERS, now);
+    if (account.asked < this.#parts.config.copiesQuestionsMax) this.#askSoon(account);
+    return batch;
+  }
+
+  #open(key: string, { name, incarnation }: Omit<AwaitedState, "contribution">, now: number): Account {
+    const account = new Account(key, name, incarnation);
     account.waitMs = FIRST_WAIT_MS;
     account.askAt = now + FIRST_WAIT_MS;
-    this.#accounts.set(name, account);
+    this.#accounts.set(key, account);
     this.#tickBy(now + this.#tickMs());
     return account;
   }
@@ -246,7 +322,7 @@ export class Confirmations {
 
   #confirm(account: Account, now: number): void {
     const { copies } = this.#parts.copiesPolicy;
-    if (this.#accounts.get(account.name) !== account) return;
+    if (this.#accounts.get(account.key) !== account) return;
     let progress = false;
     for (
       let batch = account.batches[0];
@@ -268,9 +344,15 @@ export class Confirmations {
 
   #release(batch: Batch, now: number): void {
     const edits = editsOf(batch.wrote);
+    this.#letGo(batch);
+    if (edits > 0) this.#observe({ kind: "copies-confirmed", edits, ms: now - batch.at });
+  }
+
+  /** Acknowledges the batch to all who wait for it. */
+  #letGo(batch: Batch): void {
     this.#tell(batch.wrote);
     this.#unconfirmed.letGo(batch);
-    if (edits > 0) this.#observe({ kind: "copies-confirmed", edits, ms: now - batch.at });
+    this.#waits.release(batch);
   }
 
   #tell(wrote: ReadonlyMap<SubscriberId, Wrote>): void {
@@ -282,7 +364,7 @@ export class Confirmations {
   }
 
   #close(account: Account): void {
-    this.#accounts.delete(account.name);
+    this.#accounts.delete(account.key);
     this.#unasked.delete(account);
     for (const subject of account.subjects) this.#questions.delete(subject);
   }
@@ -295,11 +377,11 @@ export class Confirmations {
     this.#hopeful = false;
     this.#degradations++;
     this.#observe({ kind: "copies-degraded", wanted, waiting: this.#unconfirmed.edits, name });
+    this.#skip(this.#waits.size);
     for (const account of this.#accounts.values()) {
       for (const batch of account.batches) {
         this.#skip(editsOf(batch.wrote));
-        this.#tell(batch.wrote);
-        this.#unconfirmed.letGo(batch);
+        this.#letGo(batch);
         batch.starts.clear();
       }
     }
@@ -344,8 +426,8 @@ export class Confirmations {
       if (now < account.askAt || first === undefined || last === undefined) continue;
       if (++asks > ASKS_PER_TICK_MAX) return;
       // Move it to the end, so that every document gets a turn.
-      this.#accounts.delete(account.name);
-      this.#accounts.set(account.name, account);
+      this.#accounts.delete(account.key);
+      this.#accounts.set(account.key, account);
       account.waitMs = Math.min(LAST_WAIT_MS, 2 * account.waitMs);
       account.askAt = now + account.waitMs;
       this.#ask(account, first, last, now, true);
@@ -374,10 +456,10 @@ export class Confirmations {
   }
 
   #nextTick(now: number): number {
-    const { whenMissing, timeoutMs } = this.#parts.copiesPolicy;
-    let next = Number.POSITIVE_INFINITY;
+    const { timeoutMs } = this.#parts.copiesPolicy;
+    let next = this.#waits.nextDeadline();
     for (const { askAt, since } of this.#accounts.values()) {
-      next = Math.min(next, askAt, whenMissing === "degrade" && this.synchronous ? since + timeoutMs : askAt);
+      next = Math.min(next, askAt, this.synchronous && !this.#isOverdue ? since + timeoutMs : askAt);
     }
     return Math.max(next, now + this.#tickMs());
   }

@@ -9,8 +9,10 @@ export interface CopiesPolicy {
   readonly copies: number;
   /** `wait`: wait indefinitely. `degrade`: after `timeoutMs`, acknowledge without copies until the peers are back. */
   readonly whenMissing: "wait" | "degrade";
-  /** Milliseconds that an edit waits before the peer degrades. Ignored with `wait`. */
+  /** Milliseconds that an edit waits before the peer degrades or, with `wait`, reports it as overdue. */
   readonly timeoutMs: number;
+  /** Nobody has asked for `copies`, so they are required only while a writer is expected (`expected-writer.ts`). */
+  readonly isAutomatic?: boolean;
 }
 
 export const NO_COPIES: CopiesPolicy = { copies: 0, whenMissing: "wait", timeoutMs: 10_000 };

@@ -3,15 +3,16 @@
  *
  * Invariants
  * 1. It takes only a write about which `subscribers.ts` would have nothing to decide: the name was never used, nothing
- *    has it open, and no rule, role, damage or copy is involved. It declines the others, and changes nothing for them.
+ *    has it open, and no rule, role or damage is involved. It declines the others, and changes nothing for them.
  * 2. A document is staged, committed, delivered and published like one that an edit has created, and has the same token.
+ * 3. The answer waits for no copies. The caller asks for those with `await-states`.
  */
 import { YarrowError } from "@yarrow/protocol";
 import type { ClusterId, ProcessId } from "@yarrow/protocol";
 import type { Catalog } from "../catalog/catalog.ts";
 import type { Entry } from "../catalog/entry.ts";
 import type { StagedChange } from "../catalog/staged-change.ts";
-import type { Confirmations } from "../copies/confirmations.ts";
+import type { AwaitedState } from "../copies/account.ts";
 import type { ScannedUpdate } from "../document/encoding/scan-update.ts";
 import { creationMarks } from "../document/fences/origins.ts";
 import { absorbedUnchanged } from "../document/lattice/absorb.ts";
@@ -31,7 +32,6 @@ export interface CreatorParts {
   readonly catalog: Catalog;
   readonly checker: WriteChecker;
   readonly isolation: Isolation;
-  readonly confirmations: Confirmations;
   readonly subscribers: Subscribers;
   readonly processId: ProcessId;
   readonly clusterId: () => ClusterId | undefined;
@@ -49,6 +49,7 @@ interface Content {
 
 interface Staged {
   readonly change: StagedChange;
+  readonly state: AwaitedState;
   readonly token: Uint8Array;
 }
 
@@ -66,7 +67,11 @@ export class Creator {
     const { store, emit, later } = this.#parts;
     const offerAll = (): (Staged | undefined)[] => documents.map((document) => this.#offer(document, now));
     const staged = store.readTogether?.(offerAll) ?? offerAll();
-    later(() => emit({ type: "created", request, creations: staged.map(creationOf) }));
+    later(() => {
+      const creations = staged.map(creationOf);
+      const states = staged.flatMap((one, index) => (creations[index]!.outcome === "created" ? one!.state : []));
+      emit({ type: "created", request, creations, states });
+    });
   }
 
   /** Returns undefined to decline the document. */
@@ -85,8 +90,8 @@ export class Creator {
   }
 
   #mayCreate(name: string): boolean {
-    const { checker, confirmations, subscribers, clusterId, refusal } = this.#parts;
-    if (clusterId() === undefined || refusal(name) !== undefined || confirmations.active) return false;
+    const { checker, subscribers, clusterId, refusal } = this.#parts;
+    if (clusterId() === undefined || refusal(name) !== undefined) return false;
     return !checker.covers(name) && !subscribers.isWatched(name);
   }
 
@@ -112,7 +117,8 @@ export class Creator {
     change.publish.push({ principal, update });
     change.created = true;
     change.isLive = false;
-    return { change, token: encodeToken({ clusterId: clusterId()!, name, incarnation, contribution }) };
+    const token = encodeToken({ clusterId: clusterId()!, name, incarnation, contribution });
+    return { change, state: { name, incarnation, contribution }, token };
   }
 }
 

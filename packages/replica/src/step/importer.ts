@@ -12,7 +12,6 @@ import type { Catalog } from "../catalog/catalog.ts";
 import type { Entry } from "../catalog/entry.ts";
 import type { StagedChange } from "../catalog/staged-change.ts";
 import type { Confirmations } from "../copies/confirmations.ts";
-import type { CopiesPolicy } from "../copies/copies-policy.ts";
 import type { CopyRequests } from "../copies/copies.ts";
 import { absorbedByEmpty } from "../document/lattice/absorb.ts";
 import { Contribution } from "../document/lattice/contribution.ts";
@@ -36,7 +35,6 @@ export interface ImporterParts {
   readonly isolation: Isolation;
   readonly copies: CopyRequests;
   readonly confirmations: Confirmations;
-  readonly copiesPolicy: CopiesPolicy;
   readonly processId: ProcessId;
   readonly joining: () => boolean;
   readonly refusal: (name?: string) => RoleRefusal | undefined;
@@ -146,16 +144,12 @@ export class Importer {
     return undefined;
   }
 
-  #committed(event: ImportState, { entry, failure }: StagedChange, contribution: Contribution, now: number): void {
+  #committed(event: ImportState, { failure }: StagedChange, contribution: Contribution, now: number): void {
     if (failure !== undefined) return this.#fail(event, { code: failure.code, detail: failure.message });
-    const { copies, confirmations, copiesPolicy } = this.#parts;
-    const { name, incarnation } = event;
-    const wanted = event.copies ?? (confirmations.synchronous ? copiesPolicy.copies : 0);
-    // Missing copies must degrade the peer as they do after an edit. Otherwise every document would wait in vain.
-    if (confirmations.synchronous && copiesPolicy.whenMissing === "degrade" && entry.incarnation === incarnation) {
-      confirmations.take(entry, { contribution, starts: new Map(), edits: 1 }, new Map(), now);
-    }
-    copies.start({ ...event, copies: wanted }, { name, incarnation, contribution }, now, () => {});
+    const { request, name, incarnation, copies, timeoutMs } = event;
+    const state = { name, incarnation, contribution };
+    if (copies === undefined) this.#parts.confirmations.awaitStates({ request, states: [state], timeoutMs }, now);
+    else this.#parts.copies.start({ request, copies, timeoutMs }, state, now, () => {});
   }
 
   #fail({ request }: ImportState, failure: Failure): void {

@@ -87,7 +87,6 @@ describe("a batch of new documents", () => {
   it.each([
     ["a follower", { role: "follower" }],
     ["a peer without a cluster", { clusterId: undefined }],
-    ["a peer that waits for copies", { copies: { copies: 1 } }],
     ["a peer with a rule", { rules: { covers: () => true } }],
   ])("[BLK24] is declined by %s", (_, options) => {
     const cluster = new Cluster();

@@ -160,7 +160,7 @@ export class PeerContent {
 
   /**
    * Like `writeSource`, for one of many shared merge patches. If it is small and its name was never used, it waits
-   * briefly for the others and is committed in a batch with them, without a call of `onCommitted`.
+   * briefly for the others and is committed in a batch with them. It then calls `onCommitted` only to wait for copies.
    */
   async writeOneOfMany(name: string, source: string, options: PatchOptions): Promise<Written> {
     const { writer } = this.#parts;

@@ -49,14 +49,19 @@ export interface RenameOptions extends CopyOptions {
   readonly sourceBy: Actor;
 }
 
-/** See `Peer.rename`. */
+export interface Renamed extends CopyResult {
+  /** The lineage records that say where the source went. */
+  readonly records: readonly string[];
+}
+
+/** See `Peer.rename`. It does not wait for copies of the source's end. */
 export async function rename(
   parts: RenameParts,
   from: string,
   to: string,
   options: RenameOptions,
   evidence: RowEvidence,
-): Promise<CopyResult> {
+): Promise<Renamed> {
   const { store, writer, copier, assertOpen } = parts;
   copier.check(from, to, options);
   parts.assertMayDelete(from);
@@ -78,7 +83,7 @@ export async function rename(
     assertOpen();
     await parts.recorder.renamedTo(target);
     assertOpen();
-    return { token: parts.tokenOf(to) };
+    return { token: parts.tokenOf(to), records };
   });
 }
 

@@ -19,5 +19,10 @@ export const TURN_NAMES_MAX = 500;
  * and other writes wait longer.
  */
 export const RECORDS_WRITING_MAX = 128;
+/**
+ * The records of one call that may wait for their copies while later ones are written. Higher: a fast peer gets further
+ * ahead of a slow one, until its writes time out.
+ */
+export const RECORDS_UNCONFIRMED_MAX = 2_000;
 /** The records of one call that the `authorize` and `load` hooks are asked about at once. */
 export const RECORDS_ASKING_MAX = 8;

@@ -17,7 +17,7 @@ import { BATCH_DOCUMENTS_MAX } from "../../documents/creation-batches.ts";
 import type { Writer } from "../../documents/writer.ts";
 import type { PeerContent } from "../content/peer-content.ts";
 import type { Loader } from "../loading/loader.ts";
-import { RECORDS_ASKING_MAX, RECORDS_WRITING_MAX } from "./limits.ts";
+import { RECORDS_ASKING_MAX, RECORDS_UNCONFIRMED_MAX, RECORDS_WRITING_MAX } from "./limits.ts";
 import { operator } from "../../documents/actor.ts";
 import type { Show } from "../../documents/document-detail.ts";
 import { WriteRefusedError } from "../../documents/evicted.ts";
@@ -92,7 +92,10 @@ export async function writeEach(
       const lane = String(index % RECORDS_ASKING_MAX);
       if (patch === undefined) {
         const by = await asking.hold(lane, undefined, () => admitDeletion(name, request, signal));
-        return { name, changed: await parts.delete(name, by, names) };
+        const changed = await parts.delete(name, by, names);
+        onCommitted();
+        await parts.writer.awaitCopies(name, { copies, timeoutMs, signal });
+        return { name, changed };
       }
       const by = await asking.hold(lane, undefined, () => admit(parts, name, request, signal));
       const principal = by.user || request.principal;
@@ -130,7 +133,10 @@ export async function writeEach(
   return mayBatch && signal !== undefined ? unlessAborted(results, signal) : results;
 }
 
-/** A record gives up its place at its commit, so that all records wait for their copies at the same time. */
+/**
+ * A record gives up its place at its commit, so that many records wait for their copies at the same time. Once a record
+ * has waited in vain, the rest are not held back, because each group would wait for its own timeout.
+ */
 async function writeInTurns(
   names: readonly string[],
   atOnce: number,
@@ -150,9 +156,27 @@ async function writeInTurns(
       results[index] = result;
       result.then(resolve, reject);
     });
-  const waiting = names.entries();
+  let next = 0;
+  /** All records before this index have their results. */
+  let answered = 0;
+  let lacksCopies = false;
+  let awaitingOldest: Promise<void> | undefined;
+  // It frees a place for every worker, so that they do not all wake for each record.
+  const awaitOldest = async (): Promise<void> => {
+    const oldest = await Promise.all(results.slice(answered, answered + atOnce));
+    lacksCopies = oldest.some((result) => "code" in result && result.code === "YARROW_COPIES_MISSING");
+    answered += atOnce;
+    awaitingOldest = undefined;
+  };
   const work = async (): Promise<void> => {
-    for (const [index, name] of waiting) await untilCommitted(index, name);
+    while (next < names.length) {
+      if (next - answered < RECORDS_UNCONFIRMED_MAX || lacksCopies) {
+        const index = next++;
+        await untilCommitted(index, names[index]!);
+        continue;
+      }
+      await (awaitingOldest ??= awaitOldest());
+    }
   };
   await Promise.allSettled(Array.from({ length: Math.min(atOnce, names.length) }, work));
   return Promise.all(results);
@@ -225,12 +249,9 @@ async function admit(
 
 async function admitDeletion(
   name: string,
-  { authorize, copies = 0 }: WriteRequest,
+  { authorize }: WriteRequest,
   signal: AbortSignal | undefined,
 ): Promise<UserActor> {
   signal?.throwIfAborted();
-  const by = await authorize(name, "manage");
-  if (copies > 0)
-    throw new YarrowError("YARROW_CONFIG_INVALID", "a deletion cannot wait for copies; send it in a call without them");
-  return by;
+  return authorize(name, "manage");
 }

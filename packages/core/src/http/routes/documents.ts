@@ -167,15 +167,20 @@ export const documentRoutes = {
     summary: "Delete a document on all peers",
     right: "manage",
     conditional: true,
+    query: { copies: putQuery.copies, timeoutMs },
     result: z.object({ deleted: z.boolean().describe("False if the document did not exist.") }),
-    handle: async ({ deleteDocument, name, by, expects }) => ({ deleted: await deleteDocument(name, by, expects) }),
+    handle: async ({ deleteDocument, collections, name, by, expects, query, signal }) => {
+      const deleted = await deleteDocument(name, by, expects);
+      await collections.writer.awaitCopies(name, { ...query, signal });
+      return { deleted };
+    },
   }),
 
   "POST /erase/{name}": route({
     summary: "Erase a document and its history permanently, and wait until this peer's files are scrubbed",
     right: "manage",
     conditional: true,
-    query: { timeoutMs },
+    query: { copies: putQuery.copies, timeoutMs },
     result: z.object({
       was: z.enum(["alive", "deleted", "erased"]).describe("The document's previous state."),
       archive: z

@@ -41,9 +41,6 @@ it("[BLK10] a deletion needs the right to manage, takes no value, and loads noth
     "YARROW_CONTENT_INVALID",
     "YARROW_CONTENT_INVALID",
   ]);
-  expect(outcomesOf((await post(peer.url, { copies: 1 }, [deletionOf("0002")])).json.results)).toEqual([
-    "YARROW_CONFIG_INVALID",
-  ]);
   expect(namesOf(await list(peer))).toEqual(["0000", "0002", "0003"]);
   expect(loaded).toEqual([]);
 });
