@@ -8,8 +8,8 @@
  * 2. The id in the URL only finds the connection. Using it takes the key with which the body of each request begins.
  * 3. A request with an unknown id or a wrong key changes nothing and gets 421. Clients repeat it, which is how they
  *    find their peer behind a load balancer without session affinity.
- * 4. Polls with the parameter `hold` are exempt from invariant 1: the client may withdraw the latest one and repeat it,
- *    and gets the same response. `hold=0` is answered at once. Status 201 tells the client that the peer knows this.
+ * 4. Polls are exempt from invariant 1 in one way: the client may withdraw the latest one and repeat it, and gets the
+ *    same response. A poll with `hold=0` is answered at once. The first poll has the status 201.
  * 5. A client sees nothing of an answer until all of it has arrived, so answers follow the line's speed.
  */
 import { timingSafeEqual } from "node:crypto";
@@ -73,11 +73,11 @@ export class HttpSessions {
       return jsonReply(400, { error: `the body must begin with a key of ${KEY_BYTES} bytes` });
     const transport = this.#transports.get(id) ?? (isOpening ? this.#open(id, key, open) : undefined);
     if (transport === undefined || !transport.opens(key)) return misdirected();
-    const hold = direction === "receive" ? search.get("hold") : null;
-    if (hold !== null && transport.hasSeenPoll(number)) return transport.repeatPoll(number);
+    const isPoll = direction === "receive";
+    if (isPoll && transport.hasSeenPoll(number)) return transport.repeatPoll(number);
     // A poll has nothing but its key to deliver, so it may be withdrawn before its end has been read.
-    if ((body.isComplete || hold !== null) && transport.advance(direction, number)) {
-      if (direction === "receive") return transport.poll(done, hold, isOpening);
+    if ((body.isComplete || isPoll) && transport.advance(direction, number)) {
+      if (isPoll) return transport.poll(done, search.get("hold") !== "0", isOpening);
       transport.connection?.receive(body.bytes.subarray(KEY_BYTES));
       return new Reply(204, {});
     }
@@ -112,7 +112,7 @@ class HttpTransport implements Transport {
   readonly #abandoned = setTimeout(() => this.connection?.close(), ABANDONED_MS).unref();
   /** Runs from the withdrawal of a poll until the next request. */
   #withdrawn: NodeJS.Timeout | undefined;
-  /** The response to the latest poll, if the client may ask for it again. */
+  /** The response to the latest poll, for which the client may ask again. */
   #latest: Promise<Reply> | undefined;
   /** Ends the poll that is being held. */
   #wake: (() => void) | undefined;
@@ -140,11 +140,10 @@ class HttpTransport implements Transport {
     return number === String(this.#next[direction]++) && (direction === "send" || this.#wake === undefined);
   }
 
-  poll(done: AbortSignal, hold: string | null, isOpening: boolean): Promise<Reply> {
+  poll(done: AbortSignal, mayHold: boolean, isOpening: boolean): Promise<Reply> {
     this.#measure();
-    const reply = this.#answer(done, hold, isOpening && hold !== null ? STATUS_REPEATABLE : 200);
-    this.#latest = hold === null ? undefined : reply;
-    return reply;
+    this.#latest = this.#answer(done, mayHold, isOpening ? STATUS_REPEATABLE : 200);
+    return this.#latest;
   }
 
   hasSeenPoll(number: string | null): boolean {
@@ -182,8 +181,8 @@ class HttpTransport implements Transport {
     clearTimeout(this.#withdrawn);
   }
 
-  async #answer(done: AbortSignal, hold: string | null, status: number): Promise<Reply> {
-    if (this.#outgoing.length === 0 && !done.aborted && hold !== "0") {
+  async #answer(done: AbortSignal, mayHold: boolean, status: number): Promise<Reply> {
+    if (this.#outgoing.length === 0 && !done.aborted && mayHold) {
       const { promise, resolve } = Promise.withResolvers<void>();
       const wake = (this.#wake = () => resolve());
       const timer = setTimeout(wake, HTTP_POLL_MS);
@@ -193,7 +192,7 @@ class HttpTransport implements Transport {
       this.#wake = undefined;
     }
     // Unless the poll was withdrawn, the page has closed the connection or has been closed itself.
-    if (done.aborted && !this.#isClosed) this.#closeAfter(hold === null ? 0 : WITHDRAWN_TICKS);
+    if (done.aborted && !this.#isClosed) this.#closeAfter(WITHDRAWN_TICKS);
     if (this.#isClosed && this.#outgoing.length === 0) return closed();
     return new Reply(status, BINARY, this.#takeAnswer());
   }

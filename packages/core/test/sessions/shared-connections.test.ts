@@ -70,7 +70,7 @@ describe("a connection over HTTP", () => {
   });
 
   it.each([
-    ["a repeated number", "receive=0", new Uint8Array()],
+    ["a skipped poll", "receive=2", new Uint8Array()],
     ["a skipped number", "send=1", new Uint8Array()],
     ["a malformed body", "send=0", Uint8Array.of(1, 2, 3)],
     ["an oversized body", "send=0", new Uint8Array(3 * WINDOW_BYTES)],
@@ -78,6 +78,14 @@ describe("a connection over HTTP", () => {
     const session = httpSession(await startPeer({ authorize }));
     await session.post("receive=0");
     await session.post(query, body);
+    expect(await session.status("receive=1")).toBe(421);
+  });
+
+  it("[WEB19] is closed by a repeated delivery", async () => {
+    const session = httpSession(await startPeer({ authorize }));
+    await session.post("receive=0");
+    expect(await session.status("send=0")).toBe(204);
+    await session.post("send=0");
     expect(await session.status("receive=1")).toBe(421);
   });
 
@@ -152,16 +160,15 @@ describe("a connection over HTTP", () => {
   });
 
   it.each([
-    ["outlives a withdrawn poll if a request follows", "hold=1&", WITHDRAWN_TICKS - 1, 204],
-    ["is closed soon after a withdrawn poll if no request follows", "hold=1&", WITHDRAWN_TICKS, 421],
-    ["is closed by the end of a poll that cannot be repeated", "", 0, 421],
-  ])("[WEB19] %s", async (_what, hold, ticks, status) => {
+    ["outlives a withdrawn poll if a request follows", WITHDRAWN_TICKS - 1, 204],
+    ["is closed soon after a withdrawn poll if no request follows", WITHDRAWN_TICKS, 421],
+  ])("[WEB19] %s", async (_what, ticks, status) => {
     const session = httpSession(await startPeer({ authorize }));
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
     onTestFinished(() => void vi.useRealTimers());
-    await session.post(`${hold}receive=0`);
+    await session.post("hold=1&receive=0");
     const [abort, timers] = [new AbortController(), vi.getTimerCount()];
-    const poll = session.post(`${hold}receive=1`, undefined, {}, abort.signal);
+    const poll = session.post("hold=1&receive=1", undefined, {}, abort.signal);
     // A held poll has a timer.
     while (vi.getTimerCount() === timers) await new Promise(setImmediate);
     abort.abort();
