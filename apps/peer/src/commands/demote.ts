@@ -146,7 +146,7 @@ class ConfirmationWait {
       const now = performance.now();
       if (now - this.#startedAt >= timeout)
         return { peers, failure: { reason: `after ${formatDuration(timeout)}, ${obstacles(peers)}`, hint: WAIT } };
-      const sent = status.links.reduce((sum, { sentBytes }) => sum + (sentBytes ?? 0), 0);
+      const sent = status.links.reduce((sum, { sentBytes }) => sum + sentBytes, 0);
       sentBefore ??= sent;
       if (now >= this.#progressAt) {
         this.#progressAt = now + PROGRESS_MS;

@@ -21,7 +21,7 @@ export interface Counters {
   signInsUnheard: number;
   /** Requests rejected by a per-user limit, by limit. */
   readonly userRefusals: { sessions: number; documents: number; bytes: number };
-  /** Calls of the application's hooks that gave no usable answer, by hook. */
+  /** Calls of the application's hooks that gave no usable answer, by hook. `store` is absent without that hook. */
   readonly hookFailures: { authorize: number; load: number; store?: number };
   /** Frames and bytes received from clients. */
   receivedFrames: number;
@@ -48,12 +48,12 @@ export interface Counters {
   projectedDocuments: number;
   projectionMsTotal: number;
   /** Changed documents that the query index had to decode in full, because they were not in its cache. */
-  projectionCacheMisses?: number;
+  projectionCacheMisses: number;
   /** The polls and comparisons that are waiting for the main thread. This is a gauge. */
-  devicesWaiting?: number;
+  devicesWaiting: number;
   /** Their waits for a turn that have ended, and the total duration of those. */
-  deviceTurns?: number;
-  deviceDelayMsTotal?: number;
+  deviceTurns: number;
+  deviceDelayMsTotal: number;
   /** Event loop delay over the last window. These three are gauges. */
   loopDelayP50Ms: number;
   loopDelayP99Ms: number;

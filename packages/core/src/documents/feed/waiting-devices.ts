@@ -56,15 +56,13 @@ export class WaitingDevices {
   }
 
   #beginWait(): () => void {
-    const counters = this.#counters;
-    counters.devicesWaiting = (counters.devicesWaiting ?? 0) + 1;
-    return () => void counters.devicesWaiting!--;
+    this.#counters.devicesWaiting += 1;
+    return () => void this.#counters.devicesWaiting--;
   }
 
   #noteDelay(delayMs: number): void {
-    const counters = this.#counters;
-    counters.deviceTurns = (counters.deviceTurns ?? 0) + 1;
-    counters.deviceDelayMsTotal = (counters.deviceDelayMsTotal ?? 0) + delayMs;
+    this.#counters.deviceTurns += 1;
+    this.#counters.deviceDelayMsTotal += delayMs;
     this.#noteLateness(delayMs);
   }
 

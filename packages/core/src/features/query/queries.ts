@@ -343,7 +343,7 @@ export class Queries {
         requestQuarantine(store, ...damaged);
         counters.projectedDocuments += documents;
         counters.projectionMsTotal += ms;
-        counters.projectionCacheMisses = (counters.projectionCacheMisses ?? 0) + cacheMisses;
+        counters.projectionCacheMisses += cacheMisses;
       },
     });
     return this.#projection;
