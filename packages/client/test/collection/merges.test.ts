@@ -102,7 +102,7 @@ describe("peers that are cut off from each other", () => {
     await expectBothValues();
   });
 
-  it("[COL14] a state that a client of 0.4.0 has merged deletes no hidden content", LONG, async () => {
+  it("[COL14] a merged base that names no cluster deletes no hidden content", LONG, async () => {
     const { first, second, expectBothValues } = await dividedSites();
     for (const name of NAMES) {
       const doc = new Y.Doc();

@@ -148,8 +148,8 @@ describe("writing", () => {
   );
 });
 
-describe("stores of earlier releases", () => {
-  /** Takes what the store has of the selections, and returns it without the fields that 0.7.0 lacks. */
+describe("stores in other layouts", () => {
+  /** Takes what the store has of the selections, and returns it without epochs and checksums. */
   const takeSelections = (offline) =>
     inStore(offline, async ({ rows }) => {
       const [[key], keys] = [await rows.getAllKeys([[3], [4]]), await rows.getAllKeys([[1], [2]])];
@@ -159,7 +159,7 @@ describe("stores of earlier releases", () => {
       return { list, rows: taken.map((row) => ({ ...row, checksum: undefined })) };
     });
 
-  it("[COL41] the copies of 0.7.0's selections become one row, which keeps what a peer lacks", async () => {
+  it("[COL41] the copies under the keys of selections become one row, which keeps what a peer lacks", async () => {
     const { peer, offline, visit, read } = await startSite();
     await visit(OPEN);
     const older = await takeSelections(offline);
@@ -167,7 +167,7 @@ describe("stores of earlier releases", () => {
     await visit(TITLED);
     const newer = await takeSelections(offline);
     const records = { 1: { ...CARD, note: "new" }, 2: { ...CARD, title: "Visit" } };
-    // The second round stands for a tab of 0.7.0 that writes again.
+    // The second round stands for a tab that writes this layout again.
     for (const copies of [[newer, older], [older]]) {
       await inStore(offline, ({ rows }) => {
         rows.put(new Map(copies.flatMap(({ list }) => [...list])), 0);
@@ -182,7 +182,7 @@ describe("stores of earlier releases", () => {
     }
   });
 
-  it("[COL41] a whole collection has all its rows under the keys that earlier releases read", async () => {
+  it("[COL41] a whole collection has all its rows under their plain names", async () => {
     const { peer, offline, visit } = await startSite();
     const plainKeys = () => inStore(offline, ({ rows }) => rows.getAllKeys(["pumps/", "pumps0"]));
     await visit(OPEN);

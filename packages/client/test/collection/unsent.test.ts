@@ -47,7 +47,7 @@ it("[COL22] sends the edits of a closed collection without loading it, and store
   ]);
 });
 
-it("[COL22] finds a prefix for the edits that 0.4.0 has stored, and sends them behind refused ones", async () => {
+it("[COL22] finds a prefix for stored edits that name none, and sends them behind refused ones", async () => {
   const peer = await startPeer({
     authorize: ({ name, prefix }) => ({
       user: "ann",

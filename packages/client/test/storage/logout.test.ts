@@ -137,7 +137,7 @@ describe("[WEB103] a page that has missed a logout", () => {
     expect(late.client.isClosed).toBe(true);
   });
 
-  it("deletes nothing when the message arrives, which is all that earlier releases send", async () => {
+  it("deletes nothing when only the first message arrives", async () => {
     const offline = randomUUID();
     const { client, loggedOut } = await login(offline);
     const closed = new Promise((resolve) => client.on("closed", resolve));

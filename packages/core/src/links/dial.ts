@@ -1,7 +1,7 @@
 /**
  * Dials another peer: chooses between peer TLS and the scheme of its address, and opens a WebSocket or reports why that
- * failed. A peer that checks keys links in plaintext only with a server that has answered that it lacks peer TLS, as the
- * first release does with HTTP 400. A timeout or a reset is no such answer, because any poor line causes them. Some
+ * failed. A peer that checks keys links in plaintext only with a server that has answered that it lacks peer TLS, as a
+ * plain HTTP server does with 400. A timeout or a reset is no such answer, because any poor line causes them. Some
  * servers drop whatever is not HTTP, so the answer can also be a trusted key's proof (`no-tls-proof.ts`).
  */
 import type { PeerTls } from "../members/peer-tls.ts";

@@ -69,7 +69,7 @@ function readWithdrawn(folder: string): readonly string[] | undefined {
   if (!fs.existsSync(file)) return [];
   const found = checkLines(readLines(file));
   if (found === undefined || found.checked !== undefined) return found?.checked;
-  // Only releases without checksums write an empty file.
+  // An empty file is valid only in a folder whose files have no checksums.
   if (found.rest.length === 0) return readMemberFile(folder)?.isChecked === true ? undefined : [];
   return found.rest.every((key) => /^\S+:/.test(key)) ? found.rest : undefined;
 }

@@ -27,7 +27,7 @@ export class AgingArchive {
     await this.storage.put(this.keys.log(rows), encodeObject(rows.toSorted(compareRows)));
   }
 
-  /** Without `historyMs`, its bases keep all deleted content, as those of releases before 0.13.0 do. */
+  /** Without `historyMs`, its bases keep all deleted content. */
   maintenance(periods: { keepMs?: number; historyMs?: number; clusterId?: string } = {}): Maintenance {
     const { storage, keys } = this;
     const now = () => this.nowMs;

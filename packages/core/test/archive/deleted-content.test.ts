@@ -62,7 +62,7 @@ it.each([
   expect(valueOf(await latest(archive))).toBe(doc.getMap("data").get("value"));
 });
 
-it("[ARC17] an idle archive rewrites the pieces of an earlier release once", async () => {
+it("[ARC17] an idle archive rewrites untrimmed pieces once", async () => {
   const { archive } = await withOverwrittenSecret();
   const runFor = async (days, maintenance) => {
     for (let day = 0; day < days; day++) {

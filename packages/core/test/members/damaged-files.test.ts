@@ -49,21 +49,21 @@ test.each(Object.keys(DAMAGE))("%s in a file that decides about access is harmle
   expect(unnoticed(invitedFolder(), "sign-in-withdrawn", DAMAGE[kind])).toEqual([]);
 });
 
-test.each(["members", "sign-in-withdrawn"])("%s of an earlier release is valid, unless its end is zeroed", (name) => {
+test.each(["members", "sign-in-withdrawn"])("%s without a checksum is valid, unless its end is zeroed", (name) => {
   const folder = invitedFolder();
   removeChecksum(join(folder, name));
   expect(readSignInKeys(folder)).toEqual(["es256:new"]);
   expect(unnoticed(folder, name, zeroEnd)).toEqual([]);
 });
 
-test("an earlier release's list without members is valid", () => {
+test("a list without members or a checksum is valid", () => {
   const folder = temporaryFolder();
   const [first] = fs.readFileSync(join(invitedFolder(), "members"), "utf8").split("\n");
   fs.writeFileSync(join(folder, "members"), `${first}\n`);
   expect(readMemberFile(folder)).toMatchObject({ isChecked: false, signInKeys: [] });
 });
 
-test("a start adds the checksums to the files of an earlier release", async () => {
+test("a start adds the checksums to files that lack them", async () => {
   const data = invitedFolder();
   removeChecksum(join(data, "members"));
   fs.writeFileSync(join(data, "sign-in-withdrawn"), "");

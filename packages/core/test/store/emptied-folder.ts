@@ -24,7 +24,7 @@ export function openEmptied(folder: string, documents = 100): SqliteStore {
   return store;
 }
 
-/** Rewrites a closed database as the releases before 0.4.0 created it, with a megabyte of free pages. */
+/** Rewrites a closed database without incremental vacuum, and with a megabyte of free pages. */
 export function makeOldFormat(file: string): void {
   const database = new Database(file);
   database.exec("PRAGMA auto_vacuum = NONE; VACUUM");

@@ -1,4 +1,4 @@
-/** Returning free pages to the file system: the replica, the query index, backups, and files of earlier releases. */
+/** Returning free pages to the file system: the replica, the query index, backups, and files that need a rewrite. */
 import { spawn } from "node:child_process";
 import fs from "node:fs";
 import { join } from "node:path";
@@ -156,7 +156,7 @@ describe("[STO81] shrinking", () => {
   });
 });
 
-describe("[STO82] a database of an earlier release", () => {
+describe("[STO82] a database without incremental vacuum", () => {
   it("opens unconverted on a nearly full disk, says so, and is converted by a later start", async () => {
     const { folder, file, snapshots } = emptied();
     makeOldFormat(file);

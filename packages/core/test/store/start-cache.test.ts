@@ -21,7 +21,7 @@ const NAMES = Array.from({ length: 4_200 }, (_, i) => `r${i}`);
 const VERSION = `${COMPANION_PREFIX}${documentKey("r1")}/0/state/1`;
 const INSPECTION = { beforeOpening: () => {}, afterOpening: () => {} };
 
-/** Without the cache, it opens the folder as earlier releases and offline commands do. */
+/** Without the cache, it opens the folder as offline commands do. */
 function open(folder: string, hasCache = true) {
   const store = openSqliteStore({
     folder,

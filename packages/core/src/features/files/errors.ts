@@ -2,7 +2,7 @@
 import { YarrowError } from "@yarrow/protocol";
 import { FILE_BYTES_MAX, FILE_ID_MAX } from "./limits.ts";
 
-/** A client discards its file after this error. Clients of 0.4.0 recognize it by the end of the message. */
+/** A client discards its file after this error. */
 export class ErasedError extends YarrowError {
   constructor(name: string) {
     super("YARROW_DOCUMENT_DELETED", `${name} has been erased`);

@@ -435,7 +435,7 @@ describe("authors", () => {
     expect(await authorsOf(peer, "b", { version: id })).toEqual([["I reject", "ann"]]);
   });
 
-  it("[LIN5] recorded by release 0.2.0 follow a rename, and do not apply to an import either", async () => {
+  it("[LIN5] recorded in the companion `0/authors` follow a rename, and do not apply to an import either", async () => {
     const peer = await startPeer();
     const ledger = new Y.Doc();
     ledger.getText("claims").insert(0, '[7,0,8,1,"ann"]\n');

@@ -164,7 +164,7 @@ describe("documents that only share a name", () => {
     await cut(there);
     await here.seed("untitled", TEMPLATE);
     await here.rename("untitled", "party");
-    // A document that begins with a pending update has no origin, like one that an earlier release created.
+    // A document that begins with a pending update has no origin, as some stored documents have none.
     const doc = typed(new Y.Doc(), "The");
     const [first, afterFirst] = [Y.encodeStateAsUpdate(doc), Y.encodeStateVector(doc)];
     await there.importUpdate("untitled", Y.encodeStateAsUpdate(typed(doc, " board"), afterFirst));
@@ -269,7 +269,7 @@ describe("copies of a seed without an origin", () => {
     const { sites, heal } = await startSites(2);
     await sites[0].seed("seed", TEMPLATE);
     const { update } = await sites[0].show("seed");
-    // A document that begins with a pending update has no origin, like one that an earlier release created.
+    // A document that begins with a pending update has no origin, as some stored documents have none.
     const withGaps = new Map([...Y.parseUpdateMeta(update).to.keys()].map((client) => [client, 1]));
     await sites[0].importUpdate("untitled", Y.diffUpdate(update, Y.encodeStateVector(withGaps)));
     await sites[0].importUpdate("untitled", update);

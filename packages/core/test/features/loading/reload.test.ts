@@ -178,7 +178,7 @@ describe("[APP20] a template that was edited after a document began from it", ()
     expect([await reopen(peer, "page"), await reopen(peer, "second")]).toEqual(["Monday!", "Monday Tuesday!"]);
   });
 
-  test("is not merged into documents whose load left no mark, as in earlier releases", async () => {
+  test("is not merged into documents whose load left no mark", async () => {
     const peer = await startPeer({ load: () => update(TUESDAY) });
     for (const name of ["page", "other"]) await peer.importUpdate(name, MONDAY);
     expect(await reopen(peer, "page")).toBe("Monday!");

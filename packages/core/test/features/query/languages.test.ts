@@ -117,7 +117,7 @@ it("[ERA1] the terms of a removed document are scrubbed, also from an index that
 });
 
 it(
-  "[LNG2] a projection of release 0.2.0 is rebuilt at startup, and SQL still matches the original text",
+  "[LNG2] a projection of version 2 is rebuilt at startup, and SQL still matches the original text",
   LONG,
   async () => {
     const data = temporaryFolder();
