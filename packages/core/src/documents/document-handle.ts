@@ -50,7 +50,7 @@ export class CopiesMissingError extends YarrowError {
   readonly reached: readonly PeerId[];
   constructor(message: string, wanted: number, reached: readonly PeerId[]) {
     super("YARROW_COPIES_MISSING", message, {
-      hint: "The write is on this peer's disk, and replicates as soon as other peers are reachable. Repeat it to wait again.",
+      hint: "The write is on this peer's disk, and replicates as soon as other peers are reachable.",
     });
     this.wanted = wanted;
     this.reached = reached;
