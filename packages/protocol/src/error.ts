@@ -173,11 +173,11 @@ export type YarrowErrorCode =
    */
   | "YARROW_FOLLOWER"
   /**
-   * Too few peers acknowledged an edit before the timeout. This applies to `saved({ copies })`, and to `append`,
-   * `revert` and `import` on a peer that runs with `--copies` (the `timeoutMs` option, or `--timeout`). The error lists
-   * the peers that did acknowledge. The edit is committed locally and still replicates. Check the links, ask for fewer
-   * copies, or wait longer. With `--copies` and `--when-missing wait`, a client that has too many unacknowledged edits
-   * also gets this error, with close code 1013; it reconnects and resends them.
+   * Too few peers acknowledged a write or a deletion before the timeout (`timeoutMs`, or `--timeout`). The call or the
+   * peer has asked for `copies`, or the peer is ephemeral. The error lists the peers that did acknowledge. The write is
+   * committed locally and still replicates. Check the links, ask for fewer copies, or wait longer. With
+   * `--when-missing wait`, a client that has too many unacknowledged edits also gets this error, with close code 1013;
+   * it reconnects and resends them.
    */
   | "YARROW_COPIES_MISSING"
   /**
@@ -469,7 +469,7 @@ export type YarrowErrorCode =
   /**
    * The peer is running but does not respond (exit code 1). It is starting or stopping, was silent for 10 s, or is
    * already serving too many commands. This usually clears by itself. If it does not, check the log, and whether the
-   * process is suspended (`kill -STOP`). With `--failover-when-full`, users also get it while the disk is full, and
+   * process is suspended (`kill -STOP`). Users also get it from a full peer that sends them to another, and
    * `/readyz` then says so. During its initial sync, a new peer refuses requests and commands for documents, and
    * `peer.documents()`, with this code. Wait with `yarrow wait` or `peer.ready()`, or run `yarrow link skip-sync`.
    */

@@ -62,7 +62,7 @@ export function defineBackup(command: Command, end: (code: ExitCode) => void): v
 const lesson: readonly Block[] = [
   "The path is interpreted by this command. If the peer cannot write to that folder (in a container, or in a unit with a private /tmp), it writes the backup in its data folder and the command downloads it. That disk then needs the space too.",
   "For a peer with spaces, the backup is a folder with one file for each hosted space and one for the unlisted documents. `restore`, `export --from` and --verify accept that folder. With --space, the backup is one file.",
-  "A backup is doubtful if it is damaged, from an unfinished initial sync, or empty while the existing file is not. The exit code is then 1. An existing file is kept, and the new backup is saved as FILE.doubtful.",
+  "A backup is doubtful if it is damaged, from an unfinished initial sync, empty while the existing file is not, or from another peer or cluster and has fewer documents. The exit code is then 1. An existing file is kept, and the new backup is saved as FILE.doubtful.",
   "With --json: the backup's manifest (BackupManifest in docs/reference/api.md), or {spaces[]} with one for each file.",
   "Ctrl-C cancels the backup and removes the partial file. Progress goes to stderr, as JSON lines with --json.",
   examples(

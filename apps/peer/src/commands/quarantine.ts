@@ -47,7 +47,7 @@ export function defineQuarantine(command: Command, end: (code: ExitCode) => void
 }
 
 const helpText: readonly Block[] = [
-  "Releasing a document does not recover lost content: an unreadable document becomes empty on every peer. If another peer has the document, wait for replication to repair it instead. At most 1,000 documents are listed; `yarrow status` counts all of them.",
+  "Releasing a document does not recover lost content: an unreadable document becomes empty on every peer. If another peer has the document, wait for replication to repair it instead.",
   "With --json, list prints {documents[{name, reason, since, detail, healing, retryAt}]}, where reason is damaged or failed, and healing is comparing, waiting or retrying. release prints {name, released, detail}. Exit code 1: the document is not in quarantine, or could not be released.",
   examples("yarrow quarantine list --data ./a", "yarrow quarantine release notes/today --data ./a"),
 ];
