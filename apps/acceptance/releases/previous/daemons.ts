@@ -38,7 +38,7 @@ export class Site {
   readonly #cluster: Cluster;
   readonly #address: string;
   readonly #data = temporaryFolder();
-  #command = "";
+  #release: Release = "current";
   #daemon: Running | undefined;
 
   static async create(cluster: Cluster): Promise<Site> {
@@ -53,9 +53,10 @@ export class Site {
   }
 
   async start(release: Release, ...flags: string[]): Promise<void> {
-    this.#command = this.#cluster.commands[release];
+    this.#release = release;
+    const command = this.#cluster.commands[release];
     const words = ["serve", "--data", this.#data, "--listen", this.#address, ...this.#cluster.flags, ...flags];
-    this.#daemon = new Running(spawn(process.execPath, [this.#command, ...words], { env: environmentWith({}) }));
+    this.#daemon = new Running(spawn(process.execPath, [command, ...words], { env: environmentWith({}) }));
     await this.#daemon.lines(1);
   }
 
@@ -69,8 +70,12 @@ export class Site {
   }
 
   /** Runs the command of the daemon's release, which must succeed, and returns its JSON. */
-  async yarrow(...words: string[]) {
-    const command = [process.execPath, this.#command, ...words, "--data", this.#data, "--json"];
+  yarrow(...words: string[]) {
+    return this.yarrowOf(this.#release, ...words);
+  }
+
+  async yarrowOf(release: Release, ...words: string[]) {
+    const command = [process.execPath, this.#cluster.commands[release], ...words, "--data", this.#data, "--json"];
     return JSON.parse(await run(command, this.#data));
   }
 

@@ -80,6 +80,31 @@ describe.for([
   });
 });
 
+it("[STO38] a folder that is rolled back and upgraded again needs no repair, and keeps its settings", async () => {
+  const site = await Site.create(cluster);
+  await site.start("current", "--history", "30d");
+  await write(site, { name: "orders/1", value: { paid: true } });
+  // Only a peer that has neighbours looks for damage when it starts.
+  const neighbour = await Site.create(cluster);
+  await neighbour.start("current", "--peer", site.url);
+  await neighbour.yarrow(...EQUAL);
+  await site.stop();
+  await site.start("previous", "--history", "30d");
+  await write(site, { name: "orders/2", value: { paid: false } });
+  await site.stop();
+  await site.start("current");
+  await site.logged("a setting was left out");
+  expect(await site.yarrow("status")).toMatchObject({ problems: [] });
+  expect(await site.records("orders/")).toEqual({ "orders/1": { paid: true }, "orders/2": { paid: false } });
+});
+
+it("[API29] today's command appends to the root body at a peer of the previous release", async () => {
+  const site = await Site.create(cluster);
+  await site.start("previous");
+  expect(await site.yarrowOf("current", "append", "log", "one")).toMatchObject({ root: "body" });
+  expect(Object.keys((await site.yarrow("show", "log")).roots)).toEqual(["body"]);
+});
+
 /** A page of the previous release that types and adds records. It notes each word that a peer has acknowledged. */
 function startPage(user, sites) {
   const { connect, collection } = loadPrevious();

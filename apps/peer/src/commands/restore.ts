@@ -174,7 +174,7 @@ function nextSteps({ apart, isSameCluster, knowsKeys }: Restored, options: Resto
   if (apart) {
     return [
       "it is isolated (apart): it does not link to other peers or write to an archive until you assign it to a cluster",
-      ...(knowsKeys ? [] : ["if your clients authenticate, start it with --auth; otherwise anyone can connect"]),
+      ...(knowsKeys ? [] : ["if your clients authenticate, start it with their usual --auth"]),
       `to inspect it:        ${start} --apart --listen 127.0.0.1:PORT`,
       `to join the cluster:  ${start} --peer ws://HOST:PORT`,
     ];

@@ -129,11 +129,15 @@ const FILLING = {
 } as const;
 
 /** A row for isolated mode or the initial sync, if either applies. */
-function formatPhase({ apart, filling, unsynced }: StatusReport): (readonly [string, string])[] {
+function formatPhase({ apart, clusterId, filling, unsynced }: StatusReport): (readonly [string, string])[] {
   if (apart) return [["apart", `${ink("an isolated copy that links with no peer", "yellow")} until ${ENDS_APART}`]];
   if (filling === null)
     return unsynced ? [["new", "serving before its initial sync, so documents may be missing"]] : [];
-  return [["new", `clients wait for the initial sync; ${FILLING[filling]}; ${SKIP_SYNC}`]];
+  const wayOut =
+    clusterId === null
+      ? "to serve without the documents, restart it with --cluster, and run `yarrow link skip-sync`"
+      : SKIP_SYNC;
+  return [["new", `clients wait for the initial sync; ${FILLING[filling]}; ${wayOut}`]];
 }
 
 const AWAITED = { unresolved: "has no DNS record", unlinked: "is not linked", syncing: "is syncing" } as const;

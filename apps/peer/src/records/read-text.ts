@@ -21,7 +21,8 @@ export function readText(bytes: AsyncIterable<Buffer>, { place, encoding }: Read
   return decodeChunks(refuseOtherFormats(bytes, place), {
     name: place,
     encoding,
-    remedy: "save it as UTF-8, or name its encoding with --encoding, such as windows-1252, windows-1250 or shift_jis",
+    remedy:
+      "save it as UTF-8, or name its encoding with --encoding, such as windows-1252, windows-1250, shift_jis or utf-16le",
     toError: (message) => invalidFile(message, SAVE_AS_UTF8),
   });
 }

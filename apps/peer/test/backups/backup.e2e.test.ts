@@ -98,7 +98,7 @@ test("[CLI29] restore and status report isolated mode and how to leave it, excep
   expect(told.stdout).toContain(
     "it is isolated (apart): it does not link to other peers or write to an archive until you assign it to a cluster\n",
   );
-  expect(told.stdout).toContain("start it with --auth; otherwise anyone can connect\n");
+  expect(told.stdout).toContain("start it with their usual --auth\n");
   expect(told.stdout).toContain(`to inspect it:        ${start} --apart --listen 127.0.0.1:PORT\n`);
   expect(told.stdout).toContain(`to join the cluster:  ${start} --peer ws://HOST:PORT\n`);
 

@@ -16,7 +16,17 @@ export interface ClientGuardParts {
 }
 
 /** Headers that proxies add to a forwarded request. */
-const PROXY_HEADERS = ["forwarded", "x-forwarded-for", "x-forwarded-host", "x-forwarded-proto", "x-real-ip", "via"];
+const PROXY_HEADERS = [
+  "cf-connecting-ip",
+  "forwarded",
+  "true-client-ip",
+  "via",
+  "x-client-ip",
+  "x-forwarded-for",
+  "x-forwarded-host",
+  "x-forwarded-proto",
+  "x-real-ip",
+];
 
 const REMOTE_CLIENT =
   "this peer has no authentication and accepts only local clients, without a proxy; pass --auth (option authorize), " +

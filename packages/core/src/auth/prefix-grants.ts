@@ -25,6 +25,16 @@ export const PREFIX_NOT_REPEATED: PrefixRefusal = {
     'add "prefix" to the answer if the user may access every document under it ("" for all documents), or answer 403',
 };
 
+const PLAIN = new WeakMap<AuthorizeQuestion, AuthorizeQuestion>();
+
+/**
+ * The question for Yarrow's own `authorize` functions. That they read `prefix` says nothing about the application's
+ * wrapper around them, which may refuse names.
+ */
+export function unwatched(question: AuthorizeQuestion): AuthorizeQuestion {
+  return PLAIN.get(question) ?? question;
+}
+
 /** A question without a name, which notes the fields that the hook looks at. */
 export class WatchedQuestion {
   /** To be passed to the hook. A hook that spreads it, or passes it to another function, reads what those read. */
@@ -48,6 +58,7 @@ export class WatchedQuestion {
         return Reflect.ownKeys(target);
       },
     });
+    PLAIN.set(this.question, plain);
   }
 
   get hasIgnoredPrefix(): boolean {

@@ -81,7 +81,7 @@ export interface Guard {
 /** The error for a caller whose grant lacks the right to history. */
 export function refuseHistory(): HttpError {
   const message =
-    "not allowed: this request can reveal deleted text, and needs the right to history (history: true in the token or the grant)";
+    "not allowed: this request can reveal deleted text, and needs the right to history (history: true in the token or the grant); the change feed needs none with updates=false";
   return new HttpError(403, message, { "www-authenticate": 'Bearer error="insufficient_scope"' });
 }
 

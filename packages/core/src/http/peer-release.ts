@@ -20,7 +20,7 @@ export function assertSupportedRelease(release: string): void {
     "YARROW_PROTOCOL_UNSUPPORTED",
     `the peer runs Yarrow ${release}, but this command needs ${OLDEST_RELEASE} or later`,
     {
-      hint: `Restart the peer with this release. If it links with other peers, upgrade them all to ${OLDEST_RELEASE} first. Until then, use the \`yarrow\` command of the peer's release.`,
+      hint: `Restart the peer with this release, which keeps its edits. For an upgrade without downtime, first take its whole cluster to ${OLDEST_RELEASE}. Until then, use the \`yarrow\` command of the peer's release.`,
     },
   );
 }

@@ -13,7 +13,9 @@ import type { PeerContext } from "./peer-context.ts";
 
 const POLL_MS = 20;
 const SKIP = "To serve without the cluster's documents, run `yarrow link skip-sync` or call peer.skipInitialSync().";
-const NO_CLUSTER = "To serve without the cluster's documents, restart it with its cluster's name (--cluster), and";
+const NO_CLUSTER =
+  "If its cluster has a name, restart it with that name (--cluster, option cluster), and run `yarrow link skip-sync`. " +
+  "If it begins a new cluster, restart it without --peer (option peers), or give all new peers the same --cluster.";
 
 /** The options on which it depends whether a call waits, and for how long. */
 interface CallOptions {
@@ -67,7 +69,7 @@ export class SyncWait {
     const { loop } = this.#running.services;
     if (!this.#hasCluster) {
       throw new YarrowError("YARROW_CLUSTER_UNDECIDED", "this peer does not know its cluster, so it cannot serve", {
-        hint: "Restart it with the cluster's name (--cluster, option cluster), which `yarrow status` shows at another peer. Then try again.",
+        hint: NO_CLUSTER,
       });
     }
     loop.submit({ type: "skip-initial-sync" });
@@ -144,7 +146,7 @@ export class SyncWait {
   }
 
   get #wayOut(): string {
-    return this.#hasCluster ? SKIP : `${NO_CLUSTER} run \`yarrow link skip-sync\`.`;
+    return this.#hasCluster ? SKIP : NO_CLUSTER;
   }
 }
 

@@ -9,7 +9,7 @@ import { StoreCorruptError } from "@yarrow/replica";
 import { Connection } from "../store/connections/connection.ts";
 import { mayRepairItself, readRepairRequest, wasUsed } from "../store/damage/damage-mark.ts";
 import { DATABASE_FILE } from "../store/database-file.ts";
-import { BOOT_KEY, COPIED_KEYS, DURABILITY_KEY, readMetaCopy, SELECT_COPIED } from "../store/damage/meta-copy.ts";
+import { BOOT_KEY, DURABILITY_KEY, keysDecidedBy, readMetaCopy, SELECT_COPIED } from "../store/damage/meta-copy.ts";
 import { migrate } from "../store/migrations.ts";
 import type { Inspection } from "../store/open-store.ts";
 import { openWithReservedSpace } from "../store/disk-space/reserved-space.ts";
@@ -136,7 +136,7 @@ function checkMeta(database: Database.Database, folder: string): void {
   if (!(Number(stored.get("schema_version")) > 0)) throw corrupt(folder, "its schema version is missing");
   const copy = readMetaCopy(folder);
   if (copy === undefined || copy.get(BOOT_KEY) !== stored.get(BOOT_KEY)) return;
-  const differing = COPIED_KEYS.find((key) => copy.get(key) !== stored.get(key));
+  const differing = keysDecidedBy(copy).find((key) => copy.get(key) !== stored.get(key));
   if (differing !== undefined) throw corrupt(folder, `its value of ${differing} is outdated or damaged`);
 }
 

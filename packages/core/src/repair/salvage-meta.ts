@@ -2,7 +2,7 @@
 import type Database from "better-sqlite3";
 import { YarrowError } from "@yarrow/protocol";
 import { isSoundMeta } from "../store/tables/identity-table.ts";
-import { BOOT_KEY, COPIED_KEYS, readMetaCopy } from "../store/damage/meta-copy.ts";
+import { BOOT_KEY, COPIED_KEYS, keysDecidedBy, readMetaCopy } from "../store/damage/meta-copy.ts";
 import { migrate } from "../store/migrations.ts";
 import type { PageSurvey } from "./page-survey.ts";
 
@@ -22,7 +22,7 @@ export function salvageMeta(database: Database.Database, survey: PageSurvey, fol
   database.exec("DELETE FROM meta; INSERT INTO meta SELECT key, value FROM old.value WHERE key <> 'open'");
   // The recorded conflicts and authors may be among the lost rows, so a promotion must look for them again.
   database.exec("DELETE FROM meta WHERE key IN ('searched_through', 'attributed_through')");
-  for (const key of COPIED_KEYS) {
+  for (const key of keysDecidedBy(values)) {
     database.prepare("DELETE FROM meta WHERE key = ?").run(key);
     if (values.has(key)) database.prepare("INSERT INTO meta VALUES (?, ?)").run(key, values.get(key));
   }

@@ -62,15 +62,18 @@ describe("[TEN1] an authorize function", () => {
     expect(await grantsOf(authorize)).toEqual([true, true, true]);
   });
 
-  test("may look at the name before it passes the question to one of Yarrow's functions", async () => {
+  test.each([
+    ["only name", (inner) => (asked) => (asked.name === DIARY ? undefined : inner(asked)), false],
+    ["both fields", (inner) => (asked) => byBoth(asked) && inner(asked), true],
+    ["neither field", (inner) => (asked) => inner(asked), true],
+  ])("that wraps one of Yarrow's functions is judged by its own reading of %s", async (_what, wrap, grantsLists) => {
     const key = createApplicationKey();
     const backendToken = "b".repeat(32);
     const { url, secret } = await startApplication(() => ({ ...BOB, prefix: "notes/" }));
-    const wrap = (inner) => (question) => (question.name === "welcome" ? BOB : inner(question));
     const byToken = wrap(authorizeByToken({ issuers: [{ keys: [key.publicKey] }] }));
     const byUrl = wrap(authorizeByUrl({ url, secret, backendToken }));
-    expect(await grantsOf(byToken, await signJwt(key, "bob"))).toEqual([true, true, true]);
-    expect(await grantsOf(byUrl)).toEqual([true, true, false]);
+    expect(await grantsOf(byToken, await signJwt(key, "bob"))).toEqual([true, grantsLists, grantsLists]);
+    expect(await grantsOf(byUrl)).toEqual([true, grantsLists, false]);
     expect(await grantsOf(byUrl, backendToken)).toEqual([true, true, true]);
   });
 

@@ -14,13 +14,13 @@ import { textSeed } from "./checksum.ts";
 import type { Connection } from "../connections/connection.ts";
 
 export const META_COPY_FILE = "meta-copy";
-/** The absence of a key has a meaning too. */
+/** A copy may lack these although the table has them, because not every writer of the copy knows them. */
+const SETTING_KEYS = ["authors", "history_ms", "login"];
+/** The absence of any other key has a meaning too. */
 export const COPIED_KEYS = [
-  "authors",
+  ...SETTING_KEYS,
   "cluster_id",
-  "history_ms",
   "keep_deleted",
-  "login",
   "origins",
   "peer_id",
   "phase",
@@ -28,6 +28,11 @@ export const COPIED_KEYS = [
   "role",
   "schema_version",
 ];
+
+/** The keys whose value, or absence, these copied values decide. */
+export function keysDecidedBy(values: ReadonlyMap<string, string>): string[] {
+  return COPIED_KEYS.filter((key) => values.has(key) || !SETTING_KEYS.includes(key));
+}
 
 /** The key of the last start's epoch. */
 export const BOOT_KEY = "boot";
