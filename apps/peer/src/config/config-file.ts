@@ -6,11 +6,15 @@
  */
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
+import { inspect } from "node:util";
 import { decodeCommentedText, YarrowError } from "@yarrow/core/command";
 import type * as Yaml from "yaml";
 import type { Document, Node } from "yaml";
 import type { Parsed } from "./parsed.ts";
 import { parsePath } from "./path.ts";
+
+/** Shows all of a value, which an alias can make circular. */
+const WHOLE = { depth: null, maxArrayLength: null, maxStringLength: null };
 
 export interface ConfigFile {
   readonly path: string;
@@ -56,7 +60,7 @@ export function readConfigFile(typed: string, advise = adviceFor): ConfigFile {
       const written = asWritten(value, document, isSameKey(name, "spaces") ? SPACES_LEVELS : 0);
       places.set(name, place);
       // An invalid byte was decoded as U+FFFD. It is harmless only in a comment.
-      if (JSON.stringify([name, written]).includes("\uFFFD"))
+      if (inspect([name, written], WHOLE).includes("\uFFFD"))
         problems.push(`${place}: ${name} contains characters that are not UTF-8; save the file as UTF-8`);
       else values.set(name, written);
     }

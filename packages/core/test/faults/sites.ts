@@ -131,6 +131,7 @@ export class Sites {
     await site.host.close();
     rmSync(site.folder, { recursive: true });
     await this.#start(site);
+    await waitUntil(`${site.label} has had its initial sync`, () => !site.peer.status().unsynced);
   }
 
   /** An ephemeral site is told to stop at the moment when its line returns, and its disk is destroyed. */

@@ -164,7 +164,7 @@ it("[TUS2] a part with a wrong offset, size, type, user, document or peer change
     [415, { "content-type": "image/png" }],
     [404, bob],
     [404, { ...bob, "x-http-method-override": "HEAD" }],
-    [404, { ...bob, "x-http-method-override": "DELETE" }],
+    [404, { ...bob, "x-http-method-override": "DELETE" }, ""],
     [404, {}, "x", path.replace("name=a", "name=b")],
     [404, {}, "x", "/uploads/a?upload=../yarrow"],
     [413, {}, PHOTO],
