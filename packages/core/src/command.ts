@@ -75,7 +75,8 @@ export { loadByUrl } from "./features/loading/load-by-url.ts";
 export { storeByUrl } from "./features/storing/store-by-url.ts";
 export { normalOrigin } from "./auth/origins.ts";
 export { checkImport, checkImportState, joinUpdates } from "./documents/prepare-import.ts";
-export { decodeChunks, decodeCommentedText, decodeLeniently, decodeSavedText } from "./base/text/text-decoding.ts";
+export { decodeCommentedText, decodeLeniently } from "./base/text/lenient-decoding.ts";
+export { decodeChunks, decodeSavedText } from "./base/text/text-decoding.ts";
 export { defaultRootCandidates } from "@yarrow/content/default-root";
 export { COPIES_MAX, isAlive, isProblemPart, lastErasure, readPeerAddress, YarrowError } from "@yarrow/protocol";
 

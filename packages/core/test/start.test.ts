@@ -7,10 +7,11 @@ import { LONG } from "@yarrow/testing/rounds";
 import { temporaryFolder } from "./peers.ts";
 
 /** Every start pays for these. Import any other library, or the module that uses it, with `import()` on first use. */
-const LIBRARIES_AT_START = "better-sqlite3 diff forwarded ipaddr.js lib0 proxy-addr ws y-protocols yjs".split(" ");
+const LIBRARIES_AT_START =
+  "@exodus/bytes better-sqlite3 diff forwarded ipaddr.js lib0 proxy-addr ws y-protocols yjs".split(" ");
 /** Parts of Yarrow that a peer with default options must not load. */
 const ON_DEMAND =
-  /\/core\/dist\/(http\/routes|spaces)\/|\/metrics\/(scrape|metrics)\.js|\/core\/dist\/files\/peer-files|\/content\/dist\/algorithms/;
+  /\/core\/dist\/(http\/routes|spaces)\/|\/metrics\/(scrape|metrics)\.js|\/core\/dist\/files\/peer-files|\/content\/dist\/algorithms|\/multi-byte/;
 
 /** Runs the body of an async function as CommonJS. */
 function run(body: string): Promise<{ stdout: string; stderr: string }> {

@@ -8,8 +8,6 @@ import { unlessAborted } from "../base/concurrency/unless-aborted.ts";
 import { UPLOAD_SMALL_BYTES, uploads } from "../base/memory/upload-budget.ts";
 import type { UploadRefusal } from "../base/memory/upload-budget.ts";
 import { parseContentType } from "../base/text/content-type.ts";
-import { decodeText, normalizeEncoding } from "../base/text/text-decoding.ts";
-import type { TextSource } from "../base/text/text-decoding.ts";
 import { bodyFor } from "./body-parts.ts";
 import type { Part } from "./body-parts.ts";
 import { HttpError, jsonReply } from "./error-reply.ts";
@@ -92,19 +90,7 @@ export async function readBody(
   if (bytes instanceof Reply) return bytes;
   if (!part) received(bytes.length);
   if (schema !== undefined) return readJson(bytes, schema, spec);
-  return { type, bytes, text: () => decodeText(bytes, bodySource(charset)) } satisfies RawBody;
-}
-
-/** Describes a request body to the text decoder. Throws an `HttpError` if the charset is unknown. */
-export function bodySource(charset: string | undefined): TextSource {
-  if (charset !== undefined && normalizeEncoding(charset) === null)
-    throw new HttpError(415, `the charset "${charset}" is not known`);
-  return {
-    name: "the body",
-    encoding: charset,
-    remedy: 'send UTF-8, or declare its charset, as in "text/plain; charset=windows-1252"',
-    toError: (message) => new HttpError(400, message),
-  };
+  return { type, bytes, charset } satisfies RawBody;
 }
 
 /** Throws an `HttpError` if a write that takes no body has one, which may hold a condition that would be ignored. */

@@ -173,8 +173,8 @@ export interface RequestContext<Query, Body> {
 export interface RawBody {
   readonly type: string;
   readonly bytes: Uint8Array;
-  /** Decodes the body in its declared charset. Throws an `HttpError` if that fails. */
-  text(): string;
+  /** The declared charset; see `body-text.ts`. */
+  readonly charset: string | undefined;
 }
 
 /** A body of any media type that the handler reads while it arrives. */

@@ -16,7 +16,7 @@ import { EncryptedPeers } from "./encrypted-peers.ts";
 import { Members } from "./members.ts";
 import { formatKey, isSignedBy, KEY_START, parseKey, publicBytes, signBytes } from "./public-key.ts";
 import type { LogLine } from "../base/monitoring/log.ts";
-import { decodeCommentedText } from "../base/text/text-decoding.ts";
+import { decodeCommentedText } from "../base/text/lenient-decoding.ts";
 import { checkRights } from "../store/startup/boot-check.ts";
 import { PeerTls } from "./peer-tls.ts";
 import { createDataFolder, replaceFile } from "../base/files/private-file.ts";

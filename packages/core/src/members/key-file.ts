@@ -9,7 +9,7 @@ import fs from "node:fs";
 import path from "node:path";
 import { YarrowError } from "@yarrow/protocol";
 import { giveToOwner, publishSecretFile } from "../base/files/private-file.ts";
-import { decodeLeniently } from "../base/text/text-decoding.ts";
+import { decodeLeniently } from "../base/text/lenient-decoding.ts";
 import { formatKey, publicBytes } from "./public-key.ts";
 
 /** A key has 119 bytes. This leaves space for comments, or for a certificate in the same file. */

@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { describe, expect, it } from "vitest";
 import { parseTrust, TrustedKeys } from "../../src/members/credentials.ts";
-import { decodeChunks, decodeCommentedText, decodeSavedText, decodeText } from "../../src/base/text/text-decoding.ts";
+import { decodeCommentedText } from "../../src/base/text/lenient-decoding.ts";
+import { decodeChunks, decodeSavedText, decodeText } from "../../src/base/text/text-decoding.ts";
 import { temporaryFolder } from "../peers.ts";
 
 const TEXT = "a: Zürich 🦋\r\nb: 1\n";

@@ -6,7 +6,7 @@ import { readFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { YarrowError } from "@yarrow/protocol";
-import { decodeCommentedText } from "../../base/text/text-decoding.ts";
+import { decodeCommentedText } from "../../base/text/lenient-decoding.ts";
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 

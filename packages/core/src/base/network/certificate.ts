@@ -11,7 +11,7 @@ import tls from "node:tls";
 import type { SecureContext, SecureContextOptions } from "node:tls";
 import { YarrowError } from "@yarrow/protocol";
 import { messageOf } from "../errors/error-message.ts";
-import { decodeLeniently, decodeSavedText } from "../text/text-decoding.ts";
+import { decodeCommentedText, decodeLeniently } from "../text/lenient-decoding.ts";
 
 export interface CertificateFiles {
   /** The path of the certificate and its chain. */
@@ -181,8 +181,10 @@ function passphraseError(file: string, passphrase: string | undefined): YarrowEr
 
 /** The first line without its line ending, as with `openssl -passin file:`. */
 function readPassphrase(file: string): string {
-  const text = decodeSavedText(readFile(file).bytes, { name: `the passphrase in ${file}`, toError: invalid });
-  return text.split("\n", 1)[0] ?? "";
+  const name = `the passphrase in ${file}`;
+  const [passphrase = ""] = decodeCommentedText(readFile(file).bytes, { name, toError: invalid }).split("\n", 1);
+  if (passphrase.includes("\uFFFD")) throw invalid(`${name} is not valid UTF-8; save it as UTF-8`);
+  return passphrase;
 }
 
 function readFile(file: string): SavedFile {

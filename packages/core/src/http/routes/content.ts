@@ -5,6 +5,7 @@ import { z } from "zod";
 import type { WriteResult } from "../../api/content.ts";
 import type { SourceOptions } from "../../features/content/peer-content.ts";
 import type { RenderedContent } from "../../features/content/content-work.ts";
+import { bodyText } from "../body-text.ts";
 import { Reply } from "../reply.ts";
 import { choice, flag, list, rawBody, route, text, waiting, whole } from "../route.ts";
 import type { BodySpec, RawBody, RouteContext } from "../route.ts";
@@ -148,7 +149,7 @@ function write(
   const { content, name, body, query, expects, signal, by, principal } = context;
   if (query.base !== undefined && !mayUseBase(context, query.base))
     throw unknownBase(name, "without the right to history, an earlier base must come from your own read at this peer");
-  const source = body.text();
+  const source = bodyText(body);
   if (JSON_FORMATS.has(format)) refuseOwnDescription(name, source);
   const wantsTransition = context.caller.history !== false;
   return content.writeSource(name, source, { ...query, format, expects, signal, by, principal, wantsTransition });

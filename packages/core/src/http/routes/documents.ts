@@ -9,6 +9,7 @@ import type { Aspect, PackedRoot } from "../../engine/aspects.ts";
 import type { Described } from "../../documents/document-detail.ts";
 import { rootText, rootsJson } from "../../documents/packed-roots.ts";
 import { LostError, pendingBytesOf } from "../../documents/reader.ts";
+import { bodyText } from "../body-text.ts";
 import { etagOf } from "../conditions.ts";
 import { HttpError } from "../error-reply.ts";
 import { Reply, objectReply } from "../reply.ts";
@@ -144,7 +145,7 @@ export const documentRoutes = {
     }),
     handle: async (context) => {
       const { body, mergeUpdate, name, query, expects, signal, by, principal } = context;
-      if (body.type === TEXT) return writePlain(context, "append", `${body.text()}\n`);
+      if (body.type === TEXT) return writePlain(context, "append", `${bodyText(body)}\n`);
       const token = await mergeUpdate(name, body.bytes, { ...query, expects, signal, by, principal });
       const pending = pendingBytesOf(context.collections.store, name);
       return { token, others: [], ...(pending > 0 && { pending }) };
@@ -160,7 +161,7 @@ export const documentRoutes = {
     body: putBody,
     result: contentWritten,
     handle: (context) =>
-      isPlainText(context) ? writePlain(context, "text", context.body.text()) : putContent(context),
+      isPlainText(context) ? writePlain(context, "text", bodyText(context.body)) : putContent(context),
   }),
 
   "DELETE /documents/{name}": route({

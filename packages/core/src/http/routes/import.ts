@@ -4,6 +4,7 @@ import { z } from "zod";
 import { JSON_VALUES_MAX } from "../../base/limits.ts";
 import { MARKDOWN_OUTCOMES, importMarkdown } from "../../features/content/import-markdown.ts";
 import { MARKDOWN_FILE_BYTES_MAX } from "../../features/content/limits.ts";
+import { bodyText } from "../body-text.ts";
 import { choice, flag, jsonBody, list, rawBody, route, text, waiting, whole } from "../route.ts";
 import { MARKDOWN } from "./content.ts";
 
@@ -94,7 +95,7 @@ export const importRoutes = {
       const reason = collections.replica.notYet();
       if (reason !== undefined)
         throw new YarrowError("YARROW_PEER_BUSY", `${reason}; use another peer, or try again later`);
-      return importMarkdown(content, name, file.text(), { ...query, by, principal, signal });
+      return importMarkdown(content, name, bodyText(file), { ...query, by, principal, signal });
     },
   }),
 };

@@ -3,7 +3,7 @@ import { CONTENT_BYTES_MAX } from "@yarrow/content";
 import { DOCUMENT_BYTES_MAX, YarrowError } from "@yarrow/protocol";
 import { parseContentType } from "../../base/text/content-type.ts";
 import { decodeChunks } from "../../base/text/text-decoding.ts";
-import { bodySource } from "../body.ts";
+import { bodySource } from "../body-text.ts";
 import { HttpError } from "../error-reply.ts";
 import { choice, flag, route, streamedBody, text, waiting } from "../route.ts";
 import type { RouteContext, StreamedBody } from "../route.ts";
