@@ -1,5 +1,5 @@
 /** Lists that are sorted without case and accents. */
-import { expect, it, onTestFinished, vi } from "vitest";
+import { expect, it } from "vitest";
 import { LONG, seeds } from "@yarrow/testing/rounds";
 import { Random } from "@yarrow/core/test/faults/random.ts";
 import { get } from "@yarrow/core/test/features/records/requests.ts";
@@ -58,18 +58,12 @@ it.each(seeds(4))(
   },
 );
 
-it("[COL95] an invalid fold, or one without sort, warns and is ignored", async () => {
+it("[COL95] an invalid fold, or one without sort, is refused", async () => {
   const peer = await startPeer({ authorize });
   await Promise.all(["c", "B", "a"].map((name, at) => put(peer, `pumps/${at}`, { name })));
   const { client } = await loadPumps([peer]);
-  const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
-  onTestFinished(() => warn.mockRestore());
   const orderOf = (options) => collection(client, "pumps/", options).state.records.map(({ value }) => value.name);
   expect(orderOf({ sort: "name", fold: true })).toEqual(["a", "B", "c"]);
-  expect(orderOf({ sort: "name", fold: "yes" })).toEqual(["B", "a", "c"]);
-  expect(orderOf({ fold: true })).toEqual(["c", "B", "a"]);
-  expect(warn.mock.calls).toEqual([
-    [expect.stringContaining("true or false")],
-    [expect.stringContaining("needs sort")],
-  ]);
+  expect(() => orderOf({ sort: "name", fold: "yes" })).toThrow("true or false");
+  expect(() => orderOf({ fold: true })).toThrow("needs sort");
 });

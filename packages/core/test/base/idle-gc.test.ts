@@ -1,12 +1,12 @@
 import { performance } from "node:perf_hooks";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { collectWhenCalm } from "../../src/base/memory/idle-gc.ts";
+import { collectWhenIdle } from "../../src/base/memory/idle-gc.ts";
 
 it("collects once the heap has grown and the thread has been idle for 40 s, at most once in ten minutes", () => {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
   const loop = vi.spyOn(performance, "eventLoopUtilization");
   const collect = vi.fn<() => void>();
-  onTestFinished(collectWhenCalm(collect));
+  onTestFinished(collectWhenIdle(collect));
   const collectionsAfter = (seconds, utilization) => {
     loop.mockReturnValue({ utilization });
     vi.advanceTimersByTime(seconds * 1_000);

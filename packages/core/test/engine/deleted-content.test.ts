@@ -83,7 +83,8 @@ test("text deleted at another peer reaches neither open nor new readers", LONG, 
   await source.pauseLinks(true);
   const written = await writeAndDelete(source);
   const data = temporaryFolder();
-  const peer = await startPeer({ cluster: "test", data, peers: [source.url], serveRegardless: true });
+  const peer = await startPeer({ cluster: "test", data, peers: [source.url] });
+  await peer.skipInitialSync();
   const open = hoarder();
   await connectSynced(peer.url, "n", undefined, open);
   await source.pauseLinks(false);
