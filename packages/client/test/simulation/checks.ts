@@ -108,23 +108,22 @@ export async function checkGivenBack(world, copies, denied?): Promise<void> {
 /** A record that has a patch does not have the value which that patch has replaced. */
 function checkOrder(world, { name, value }): void {
   for (const mark of wordsIn(value.marks)) {
-    const { patch, shown, unseenNote, mayBeUndone } = world.ledger.changeOf(mark);
-    if ("note" in patch && shown.includes(value.note) && !mayBeWrittenBack(world.ledger, name, value.note))
-      world.report("reverted", name, `has ${value.note}, which its user had replaced with ${patch.note}`, {
-        word: mark,
-        replaced: value.note,
-      });
+    const change = world.ledger.changeOf(mark);
+    const { patch, shown, unseenNote, mayBeUndone } = change;
+    if ("note" in patch && shown.includes(value.note))
+      world.report("reverted", name, `has ${value.note}, which its user had replaced with ${patch.note}`);
+    if ("note" in patch && value.note && wasQueuedBefore(world.ledger.changeOf(value.note), change))
+      world.report("reordered", name, `has ${value.note}, although its device has set ${patch.note} later`);
     if (unseenNote && unseenNote === value.note && !mayBeUndone)
       world.report("unremoved", name, `has ${value.note}, which a later null was to remove`, { word: mark });
   }
 }
 
-/** A discard beside a document writes the earlier value back, which may win over a colleague's. That is then a conflict. */
-function mayBeWrittenBack({ changes }, name, note): boolean {
-  const discarded = changes.filter((one) => one.name === name && one.mayBeUndone && "note" in (one.patch ?? {}));
-  return discarded.some(
-    ({ tab, seen }) => seen.has(note) && [tab, ...tab.device.slots].some((one) => one?.hasOpened(name)),
-  );
+/** Whether the store had both patches before a peer confirmed the first. It then orders them, also across tabs. */
+function wasQueuedBefore(first, second): boolean {
+  const isStored = ({ promise, mayBeUndone }) => promise === "stored" && !mayBeUndone;
+  if (!first.tab || first.tab.device !== second.tab?.device || first.name !== second.name) return false;
+  return isStored(first) && isStored(second) && first.endedAt < second.at && second.endedAt < first.heardAt;
 }
 
 function checkDeletions(world, { name, value }): void {
@@ -135,7 +134,7 @@ function checkDeletions(world, { name, value }): void {
   for (const change of ledger.changes) {
     if (change.patch || change.name !== name || change.mayBeUndone || !ledger.isAcknowledged(change)) continue;
     const word = words.find((one) => change.shown.includes(one) || change.draft?.includes(one));
-    if (word) world.report("undeleted", name, `has ${word}, which a user had deleted`, { word, deletion: change });
+    if (word) world.report("undeleted", name, `has ${word}, which a user had deleted`, { word });
   }
 }
 
@@ -227,11 +226,9 @@ async function staysAhead({ ledger, sites }, device, name): Promise<boolean> {
 export function checkWrites(world): void {
   const { writes, changes } = world.ledger;
   for (const change of changes) {
-    const { tab, name, words, isTakenBack } = change;
-    // A document sends what it has taken by itself, and gives it back to its list.
-    if (tab?.hasOpened(name)) continue;
+    const { name, words, isTakenBack } = change;
     const [word] = words;
-    const carrying = writes.filter((write) => write.words.includes(word) && !write.tab?.hasOpened(name));
+    const carrying = writes.filter((write) => write.words.includes(word));
     // A rename can bring the word into another name's refused write.
     const related = [...carrying, ...writes.filter((write) => write.name === name)];
     if (carrying.length > 1 && related.every(({ outcome }) => outcome === "saved"))

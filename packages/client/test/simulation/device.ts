@@ -1,6 +1,8 @@
 /** One user's device: its SQLite store, the channels between its tabs, and its lines to the sites. */
 import { DatabaseSync } from "node:sqlite";
 import { sqliteStorage } from "../../src/sqlite.ts";
+import { encodeKey } from "../../src/sqlite/keys.ts";
+import { namespaceOf } from "../../src/storage/user-storage.ts";
 import { oneOf } from "./chance.ts";
 import { Line } from "./network.ts";
 import { Lane, now } from "./time.ts";
@@ -17,7 +19,7 @@ export class Device {
   readonly slots = [];
   /** While the device sleeps, it resolves at the end of that. */
   waking: Promise<void> | undefined;
-  /** Until these times, the messages between its tabs and the patches that its documents send do not arrive. */
+  /** Until these times, the messages between its tabs and the edits that its documents send do not arrive. */
   messagesHeldUntil = 0;
   sessionsHeldUntil = 0;
   readonly #database = new DatabaseSync(":memory:");
@@ -52,11 +54,14 @@ export class Device {
     return new Promise((resolve) => this.#disk.after(delayMs, resolve));
   }
 
-  storedWords(): string[] {
+  /** Leaves out the offline copies of the documents in `skipped`. */
+  storedWords(skipped: string[] = []): string[] {
+    const starts = skipped.map((name) => encodeKey(namespaceOf(this.user) + name));
     const all = (sql) => this.#database.prepare(sql).all();
     const tables = all("SELECT name FROM sqlite_master WHERE type = 'table'");
     const rows = tables.flatMap(({ name }) => all(`SELECT * FROM "${String(name)}"`));
-    return rows.flatMap((row) => Object.values(row).flatMap(wordsIn));
+    const read = rows.filter(({ key }) => !starts.some((start) => String(key).startsWith(start)));
+    return read.flatMap((row) => Object.values(row).flatMap(wordsIn));
   }
 
   #openChannel(name, receive) {

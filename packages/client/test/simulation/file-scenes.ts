@@ -39,4 +39,13 @@ export const FILE_SCENES = {
     "rename",
     "correct",
   ],
+  "a record is renamed between picking a photo and saving": ["officePatch", "open", "pickPhoto", "rename", "savePhoto"],
+  "a photo is added to the stored copy of a deleted record, behind an earlier patch": [
+    "officePatch",
+    "open",
+    "close",
+    "officeDelete",
+    ["patch", { pauseMs: 70 }],
+    "photograph",
+  ],
 };

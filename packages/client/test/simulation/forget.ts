@@ -26,7 +26,6 @@ export async function forget(world, step): Promise<void> {
   const tab = world.tabOf(step);
   const call = tab.forget(prefix);
   const outcome = await world.outcome(tab, call);
-  // A call that is still waiting in another tab becomes an item only later.
   const box = tab.isRunning && tab.openOutbox();
   await pass(oneOf([100, WRITE_BACK_MS]));
   if (isCutOff && tab.isRunning && outcome === "fulfilled")
@@ -41,7 +40,8 @@ function checkForgotten(world, device, prefix, unsent): void {
   const mayStay = (name) => !name.startsWith(prefix) || unsent.some((item) => item.name === name);
   // A rename takes words to other names.
   const allNames = [...NAMES, ...world.renameTargets];
-  for (const word of device.storedWords()) {
+  // A document that has followed its rename out of the prefix may keep all that it has.
+  for (const word of device.storedWords(allNames.filter((name) => !name.startsWith(prefix)))) {
     const { name } = ledger.changeOf(word);
     const names = [name, ...allNames.filter((other) => ledger.known(device, other).has(word))];
     if (!names.some(mayStay)) world.report("unforgotten", name, `the store of ${device.user} still has ${word}`);

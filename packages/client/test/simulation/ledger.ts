@@ -8,9 +8,9 @@ import { wordsIn, wordsInBase64, wordsOf } from "./words.ts";
 const isSameRecord = (one, other) =>
   one.name === other.name && writtenIncarnation(one.incarnation) === writtenIncarnation(other.incarnation);
 
-/** Whether a blind change may still be applied to a record that arrives now. */
+/** Whether a blind change may replace a value that arrives now without listing it. */
 const mayAwaitRecord = ({ promise, patch, isOnline, endedAt }) =>
-  promise === "none" || (patch && isOnline && now() <= endedAt + EARLY_PATCH_MS);
+  isOnline && (promise === "none" || (patch && now() <= endedAt + EARLY_PATCH_MS));
 
 export class Ledger {
   /** The patches and deletions of the tabs and the office, oldest first. */
@@ -18,20 +18,19 @@ export class Ledger {
   readonly erasures = [];
   readonly renames = [];
   readonly restoreTimes = [];
-  firstFaultAt = Infinity;
   /** The sessions that have brought content to a site which had no document of that name. */
   readonly sessionCreations = [];
   /** The words that sessions have sent to a site, each with its time. */
   readonly sessionWrites = [];
   /** The photos that were added before their patch. */
-  readonly #picked = [];
+  readonly picked = [];
   /** The writes that peers have answered, each with its tab and outcome. */
   readonly writes = [];
   /** By name and word, the incarnation in which a peer has last sent it to a device. */
   readonly served = new Map<string, number>();
   readonly #byWord = new Map();
-  /** By word, when a rule has first accepted it from a session. */
-  readonly savedInSessions = new Map<string, number>();
+  /** The words that a rule has accepted from a session. */
+  readonly savedInSessions = new Set<string>();
   readonly #excused = new Set<string>();
   /** The words that have reached a peer, with the incarnation that their name had there. */
   readonly #arrivals = [];
@@ -44,14 +43,13 @@ export class Ledger {
    * in the record. A change `isBlind` if its list did not show the record. It is meant for whatever the device can get.
    */
   add({ tab, name, patch, shown, isBlind = false, isOnline = true, isTyped = false }) {
-    const waiting = tab ? this.#waiting(tab.device, name) : [];
     const seen = new Set(isBlind ? [...shown, ...this.known(tab.device, name)] : shown);
     const unsaved = tab ? this.#unsaved(tab.device, name) : [];
-    const isOfShownPatch = (word) => this.changeOf(word).words.some((other) => shown.includes(other));
-    for (const word of unsaved) if (!patch || isOfShownPatch(word)) seen.add(word);
-    // A tab's calls for a name run in order, also if the first one is still waiting, and so is not shown yet.
-    for (const one of waiting)
-      if (one.tab === tab && one.promise === "none" && !isTyped) for (const word of one.words) seen.add(word);
+    // A deletion ends the device's earlier patches, which are unsaved for it until a peer has answered.
+    const unconfirmed = tab
+      ? this.#of(tab.device, name).flatMap((one) => (one.heardAt || one.isTyped ? [] : one.words))
+      : [];
+    if (!patch) for (const word of [...unsaved, ...unconfirmed]) seen.add(word);
     const words = wordsIn(patch).filter((word) => !this.#byWord.has(word));
     const change = {
       tab,
@@ -72,9 +70,6 @@ export class Ledger {
     for (const word of change.words) {
       this.#byWord.set(word, change);
       if (tab) this.known(tab.device, name).add(word);
-      // A call that waits takes effect when it ends. Other tabs and editors do not wait for that.
-      for (const one of waiting)
-        if (one.promise === "none" && (one.tab !== tab || isTyped) && one.tab.isRunning) one.seen.add(word);
     }
     return change;
   }
@@ -90,23 +85,15 @@ export class Ledger {
     return this.#known.get(key)!;
   }
 
-  /** Notes which record the device knows under the name, when its user adds a photo without a patch. */
-  picked({ device }, name, photo): void {
-    this.#picked.push(
-      Object.assign(photo, { pickedIn: writtenIncarnation(this.#heard.get(`${device.user} ${name}`) ?? 0) }),
-    );
-  }
-
   /** The incarnations that the name had at the peers when the word reached them there. */
   arrivalsOf(word, name): number[] {
     return this.#arrivals.filter((one) => one.name === name && one.words.includes(word)).map((one) => one.incarnation);
   }
 
-  sent(tab, { name, update, creator, delete: isDeletion }): void {
+  sent(tab, { name, update, delete: isDeletion }): void {
     for (const change of wordsInBase64(update).map((word) => this.changeOf(word))) {
       change.isSent = true;
       change.sentAt ??= now();
-      change.isCreation ??= creator !== undefined;
     }
     const deletion = isDeletion && this.#of(tab.device, name).find(({ patch, isSent }) => !patch && !isSent);
     if (deletion) deletion.isSent = true;
@@ -115,7 +102,7 @@ export class Ledger {
   /** The rule has seen a document, which a session may have brought. */
   ruled(document, isRefused): void {
     for (const word of isRefused ? [] : wordsIn(document))
-      if (this.changeOf(word).isInSession && !this.#saved().has(word)) this.savedInSessions.set(word, now());
+      if (this.changeOf(word).isInSession) this.savedInSessions.add(word);
   }
 
   arrived(words, name, incarnation, isRename = false): void {
@@ -134,6 +121,9 @@ export class Ledger {
     const passedOn = update || isDeletion ? [] : wordsInBase64(base);
     const content = { structs, passedOn, words: wordsInBase64(update), base: wordsInBase64(base) };
     this.writes.push({ tab, name, incarnation, outcome, isDeletion, at: now(), ...content });
+    // A deletion that a peer refuses is not tried again.
+    if (isDeletion && ["denied", "invalid"].includes(outcome))
+      for (const change of this.#of(tab.device, name)) if (!change.patch && change.isSent) change.mayBeUndone = true;
   }
 
   /** The words that the device has tried to give back under this name, and that the rule has refused. */
@@ -185,7 +175,7 @@ export class Ledger {
     // No rule sees text in a removed section, so its arrival is all that tells that a peer has saved it.
     const hidden = this.#arrivals.flatMap(({ words }) => words).filter((word) => this.changeOf(word)?.isHidden);
     for (const word of [...this.#saved(), ...ofOffice, ...hidden]) if (!left.has(word)) this.#excused.add(word);
-    for (const one of [...this.changes, ...this.#picked]) one.mayBeUndone = true;
+    for (const one of [...this.changes, ...this.picked]) one.mayBeUndone = true;
     for (const erasure of this.erasures) erasure.isLost ||= incarnationOf(erasure.name) < erasure.incarnation;
   }
 
@@ -209,7 +199,7 @@ export class Ledger {
     const earlier = this.changes.filter((change) => change.name === name).flatMap(({ words }) => words);
     const words = new Set(wordsOf(before, name)).difference(spared);
     const removed = new Set(wordsOf(before)).difference(spared);
-    this.erasures.push({ at: now(), name, incarnation, words, spared, earlier: [...earlier, ...removed] });
+    this.erasures.push({ name, incarnation, words, spared, earlier: [...earlier, ...removed] });
   }
 
   isAcknowledged({ promise, tab }): boolean {
@@ -233,8 +223,10 @@ export class Ledger {
     for (const word of words) {
       this.known(device, name).add(word);
       const source = this.changeOf(word);
+      if (source.tab?.device === device) source.heardAt ??= now();
       for (const change of waiting) {
-        if (source.tab === change.tab && this.changes.indexOf(source) > this.changes.indexOf(change)) continue;
+        const isLater = this.changes.indexOf(source) > this.changes.indexOf(change);
+        if (isLater && source.tab?.device === device) continue;
         if (!mayAwaitRecord(change)) continue;
         change.seen.add(word);
         change.appliedTo.push(word);

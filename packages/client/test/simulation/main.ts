@@ -9,9 +9,10 @@ const { planOf } = await import("./plan.ts");
 const { SCENES, sceneOf } = await import("./scenes.ts");
 const { FILE_SCENES } = await import("./file-scenes.ts");
 const { FAULT_SCENES } = await import("./fault-scenes.ts");
+const { ORDER_SCENES } = await import("./orders.ts");
 const { run } = await import("./world.ts");
 
-Object.assign(SCENES, FILE_SCENES, ...Object.values(FAULT_SCENES));
+Object.assign(SCENES, FILE_SCENES, ORDER_SCENES, ...Object.values(FAULT_SCENES));
 
 const { values: options } = parseArgs({
   options: {
@@ -19,6 +20,7 @@ const { values: options } = parseArgs({
     count: { type: "string", default: "1" },
     scene: { type: "string", multiple: true },
     "full-queue": { type: "boolean" },
+    orders: { type: "boolean" },
     reduce: { type: "boolean" },
     quiet: { type: "boolean" },
     verbose: { type: "boolean" },
@@ -30,6 +32,7 @@ const seeds = options.seed.split(",").flatMap(consecutive);
 const scenesOf = (seed) =>
   Object.keys(SCENES)
     .filter((title) => options.scene.some((text) => title.includes(text)))
+    .filter((title) => title in ORDER_SCENES === !!options.orders)
     .map((title) => sceneOf(title, seed));
 /** How many runs have failed, and how many have met each known fault. */
 const counts = new Map([
@@ -72,7 +75,7 @@ function print({ seed, title }, { transcript, violation, knownFaults }): void {
     options.verbose || options.reduce
       ? transcript
       : transcript.filter((line) => violation && !options.quiet && concerns(line));
-  const label = title ? `seed ${seed} --scene "${title}"` : `seed ${seed}`;
+  const label = title ? `seed ${seed}${options.orders ? " --orders" : ""} --scene "${title}"` : `seed ${seed}`;
   const verdict = violation ? `${violation.kind}: ${violation.name} ${violation.detail}` : "passed";
   const met = knownFaults.map((fault) => ` † ${fault}`).join("");
   const lines = [...shown, `${label} (transcript ${hash("sha1", transcript.join()).slice(0, 8)}) ${verdict}${met}`];

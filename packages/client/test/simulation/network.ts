@@ -54,6 +54,7 @@ export function fetchFrom(tab, url, { signal, ...init }) {
     const fate = isLost ? "drop" : oneOf((LINES[line.kind] ?? LINES.up)[direction]);
     await pass(typeof fate === "number" ? fate : 1);
     await tab.device.waking;
+    await tab.gates?.[direction].promise;
     if (fate === "reset") fail();
     if (fate === "drop") line.dropped.push(fail);
     return typeof fate === "number";
@@ -62,7 +63,7 @@ export function fetchFrom(tab, url, { signal, ...init }) {
     const call = new Call(tab, site, url, init);
     // A request that its sender has given up may still arrive.
     if (!(await travel("request"))) return;
-    if (call.hasMarksInSession && now() < tab.device.sessionsHeldUntil)
+    if (call.hasWordsInSession && now() < tab.device.sessionsHeldUntil)
       await pass(tab.device.sessionsHeldUntil - now());
     const response = await call.ask();
     if (!response) return fail();
@@ -112,8 +113,8 @@ class Call {
     return this.#writes.length > 0;
   }
 
-  get hasMarksInSession(): boolean {
-    return this.#sessionWords.some((word) => word.startsWith("<m"));
+  get hasWordsInSession(): boolean {
+    return this.#sessionWords.length > 0;
   }
 
   get #isSession(): boolean {

@@ -16,6 +16,9 @@ const DEFAULTS = {
   target: "bills/1",
 };
 
+const AT_SHOP = { site: 1 };
+const WHOLE_LIST = { list: "all" };
+
 /** A record enters and leaves a selection in turn. */
 const withStatus = (kind) => (fields, at) => [kind, { ...fields, status: at % 2 ? "paid" : "open" }];
 const AWAITS = Array.from({ length: AWAITS_MAX + 1 }, (_, awaits) => awaits);
@@ -487,6 +490,104 @@ export const SCENES = {
     "typeMistake",
     "calm",
     ["patch", { list: "all" }],
+  ],
+  "a note outside the selection is removed offline": [
+    ["officePatch", { status: "paid" }],
+    "open",
+    "offline",
+    "removeNote",
+  ],
+  "a tab removes a refused note while two tabs set the status back": [
+    "officePatch",
+    ["open", WHOLE_LIST],
+    ["open", { ...WHOLE_LIST, slot: 1 }],
+    "demote",
+    ["patch", { ...WHOLE_LIST, status: "done" }],
+    ["holdMessages", { delayMs: 500, pauseMs: 0 }],
+    ["removeNote", { ...WHOLE_LIST, pauseMs: 0 }],
+    ["patch", { ...WHOLE_LIST, slot: 1, hasNote: false }],
+  ],
+  "a draft is deleted while its corrected document is being sent": [
+    ["open", WHOLE_LIST],
+    "openDocument",
+    "mistype",
+    ["holdSessions", { delayMs: 2_000, pauseMs: 0 }],
+    ["typeCorrection", { pauseMs: 1_000 }],
+    "delete",
+  ],
+  "a deleted draft gets further typing": [
+    ["open", WHOLE_LIST],
+    "openDocument",
+    "mistype",
+    ["delete", { pauseMs: 0 }],
+    "type",
+    "reload",
+  ],
+  "two tabs without the right to write patch a deleted record's name, and one deletes the draft": [
+    "recycle",
+    "demote",
+    "open",
+    ["open", { slot: 1 }],
+    ["patch", { pauseMs: 100 }],
+    ["holdMessages", { delayMs: 3_000 }],
+    ["patch", { slot: 1, pauseMs: 3_500 }],
+    ["delete", { slot: 1 }],
+  ],
+  "a refused draft is open as a document, and is discarded after an erasure": [
+    ["open", WHOLE_LIST],
+    "officePatch",
+    ["officeDelete", { pauseMs: 0 }],
+    ["openDocument", { pauseMs: 5_000 }],
+    ["mistype", { ...WHOLE_LIST, hasNote: false, pauseMs: 0 }],
+    "erase",
+    "discard",
+  ],
+  "a page is reloaded with the saved typing of a draft, whose name is then erased": [
+    ["mistype", { pauseMs: 50 }],
+    ["typeUnseen", { pauseMs: 200 }],
+    ["offline", { pauseMs: 0 }],
+    "reload",
+    "openDocument",
+    "erase",
+  ],
+  "a second tab brings a new record into the erased one at the office": [
+    ["patch", { device: 1 }],
+    "split",
+    ["rename", AT_SHOP],
+    ["erase", AT_SHOP],
+    ["open", AT_SHOP],
+    "patch",
+    "openDocument",
+    ["openDocument", { slot: 1 }],
+  ],
+  "a record is deleted before the page that follows a failure of the storage": [
+    "open",
+    ["strikeStorage", { fault: "fail", passing: 1, calls: 100 }],
+    "patch",
+    "officeDelete",
+    "reload",
+  ],
+  "a document brings the successor of a renamed record to an office that deletes it": [
+    "split",
+    ["officePatch", AT_SHOP],
+    ["rename", AT_SHOP],
+    ["open", AT_SHOP],
+    "patch",
+    "openDocument",
+    "type",
+    ["move", { site: 0, pauseMs: 6_000 }],
+    "officeDelete",
+  ],
+  "a document brings a new record to an office that deletes it": [
+    "officePatch",
+    "split",
+    ["erase", AT_SHOP],
+    ["open", AT_SHOP],
+    "patch",
+    "openDocument",
+    "type",
+    ["move", { site: 0, pauseMs: 6_000 }],
+    "officeDelete",
   ],
 };
 

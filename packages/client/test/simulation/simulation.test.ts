@@ -40,6 +40,16 @@ it("[COL60] [COL361] [RULE14] the scenes pass the same checks", LONG, async () =
   expect(plain.filter((run) => run.includes("†"))).toEqual([]);
 });
 
+it.for(["a saved record", "a new name", "a used name"])(
+  "[COL430] every order of two tabs' steps on %s passes the same checks",
+  LONG,
+  async (start) => {
+    const runs = await simulate("--orders", "--scene", start);
+    // Five pairs of calls, each in the 20 orders of twice three steps.
+    expect(runs.filter((run) => run.endsWith("passed"))).toHaveLength(100);
+  },
+);
+
 it("[COL362] the scene of each known fault meets that fault", LONG, async () => {
   const missing = new Map<string, string>(KNOWN);
   for (let seed = 1; seed <= FAULT_SEEDS_MAX && missing.size > 0; seed++) {

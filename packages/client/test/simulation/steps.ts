@@ -36,7 +36,7 @@ const USER_STEPS = {
     tab.log(`picks a photo for ${step.name}`);
     const photo = tab.addPhoto(step.name);
     tab.forms.set(step.name, photo);
-    world.ledger.picked(tab, step.name, photo);
+    world.ledger.picked.push(photo);
   },
 
   savePhoto(world, step) {
@@ -84,7 +84,7 @@ const USER_STEPS = {
     tab.log(`discards ${step.name}`);
     world.ledger.giveUp(tab.device, step.name);
     const list = listFor(tab, step);
-    // Another tab may send a patch, or build on it, before it hears of the discard.
+    // Another tab may send a patch before it hears of the discard.
     const isCertain = tab.device.slots.every((one) => one === tab) && list.state.storage === "ready";
     const words = isCertain ? world.ledger.discardable(tab, step.name) : [];
     const at = now();
@@ -128,7 +128,7 @@ const OFFICE_STEPS = {
     if (!(await atOffice(world, site, `renames ${name} to ${target}`, (peer) => peer.rename(name, target)))) return;
     const words = wordsOf(await sites.contents(site), target);
     ledger.arrived(words, target, incarnation, true);
-    ledger.renames.push({ site, name, target, words, at: now() });
+    ledger.renames.push({ site, name, target, words });
     world.renameTargets.add(target);
     for (const word of words) world.renamedWords.add(word);
   },
@@ -167,9 +167,18 @@ export const FAULT_STEPS = {
   },
 
   holdSessions(world, { device, delayMs }) {
-    world.log(`the patches that documents send wait for ${delayMs} ms`);
+    world.log(`the edits that documents send wait for ${delayMs} ms`);
     world.devices[device].sessionsHeldUntil = now() + delayMs;
   },
+
+  /** The requests and answers of each tab wait until one of the next two steps lets them pass. */
+  holdTabs(world, { device }) {
+    for (const tab of world.devices[device].tabs)
+      tab.gates = { request: Promise.withResolvers(), answer: Promise.withResolvers() };
+  },
+
+  passRequests: (world, step) => world.tabOf(step).gates?.request.resolve(),
+  passAnswers: (world, step) => world.tabOf(step).gates?.answer.resolve(),
 
   /** The device sleeps in the middle of whatever it is doing, and the office goes on. */
   async sleep(world, step) {
@@ -335,11 +344,11 @@ function write(world, step, patch) {
   const shown = tab.shownWords(name);
   const isBlind = !records.some((record) => record.name === name);
   const change = world.ledger.add({ tab, name, patch, shown, isBlind, isOnline: connection !== "offline" });
-  change.shownInDocument = tab.documentWords(name);
-  for (const word of change.shownInDocument)
+  const inDocument = tab.documentWords(name);
+  for (const word of inDocument)
     if (isBlind || world.ledger.changeOf(word).tab?.device === tab.device) change.seen.add(word);
   // No list shows a refused draft that only its document has.
-  if (tab.isRefusedDraft(name)) change.draft = change.shownInDocument;
+  if (tab.isRefusedDraft(name)) change.draft = inDocument;
   change.isMistyped = patch?.hours > HOURS_MAX;
   tab.log(`${describe(name, patch)} in "${keyFor(tab, step)}" (${connection}), and sees [${shown.join("")}]`);
   const settle = (promise) => {
@@ -383,8 +392,7 @@ async function writeAtOffice(world, { site, name }, patch) {
   const { sites, ledger } = world;
   const shown = wordsOf(await sites.records(site), name);
   const change = ledger.add({ name, patch, shown });
-  change.incarnation = sites.incarnation(site, name);
-  ledger.arrived(change.words, name, change.incarnation);
+  ledger.arrived(change.words, name, sites.incarnation(site, name));
   sites.beforeOfficeWrite = undefined;
   const isDone = await atOffice(world, site, `${describe(name, patch)}, and sees [${shown.join("")}]`, (peer) =>
     patch ? peer.write(name, patch, { format: "merge-patch", root: "data", shared: true }) : peer.delete(name),

@@ -28,10 +28,11 @@ export class Tab {
   /** All documents that it has opened, and those of them that it has not closed. */
   readonly documents = new Set();
   readonly #editors = new Set();
-  readonly #openedNames = new Set();
   /** By name, the photo that the user has picked, and has not saved yet. */
   readonly forms = new Map();
   outbox;
+  /** If they are set, its requests and their answers each wait for the promise of their direction. */
+  gates;
   /** Whether a list has published a state that the checks have not seen. */
   hasChanged = false;
   /** Removes the listeners of its requests' signals, for which Node.js would keep the whole run in memory. */
@@ -132,13 +133,7 @@ export class Tab {
     const document = this.client.open(name);
     this.documents.add(document);
     this.#editors.add(document);
-    this.#openedNames.add(name);
     return document;
-  }
-
-  /** Whether a document has had this name at its start, or has it now. */
-  hasOpened(name): boolean {
-    return this.#openedNames.has(name) || [...this.documents].some((document) => document.name === name);
   }
 
   closeDocument(name): void {

@@ -150,7 +150,6 @@ class World {
     for (const step of steps) {
       reseed(step.seed);
       this.#hasFaults ||= step.kind in FAULT_STEPS;
-      if (this.#hasFaults) this.ledger.firstFaultAt = Math.min(this.ledger.firstFaultAt, now());
       await STEPS[step.kind](this, step);
       if (step.pauseMs === 0) continue;
       await pass(step.pauseMs);
