@@ -6,7 +6,7 @@ import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 import { engineOf } from "../../src/collection/engine/engine.ts";
 import { selectionOf } from "../../src/collection/model/selection.ts";
 import { findPrefixes } from "../../src/collection/store/prefixes.ts";
-import { SELECTION_GUARDS_MAX, STORE_PAGE_ROWS, WRITE_SELECTIONS_MAX } from "../../src/wire/collection-limits.ts";
+import { STORE_PAGE_ROWS, WRITE_SELECTIONS_MAX } from "../../src/wire/collection-limits.ts";
 import { CURRENT, DAY_MS, PREVIOUS, startDevice } from "../storage/aging.ts";
 import { BACKENDS, fail, faulty } from "../storage/backends.ts";
 import { put, stored } from "./collections.ts";
@@ -119,7 +119,6 @@ describe.each(BACKENDS.slice(0, 2))("%s", (_, create) => {
     expect(await visitOther()).toEqual(["lines/b/1"]);
     device.pass(0.5 * DAY_MS);
     expect(await visitOther()).toEqual([]);
-    expect(await device.inStore(({ rows }) => rows.get(1))).toEqual(new Map());
   });
 
   it("[COL98] an expiry reads in pages, and the next page continues one that has failed", LONG, async () => {
@@ -174,19 +173,13 @@ describe.each(BACKENDS.slice(0, 2))("%s", (_, create) => {
       expect((await device.readOffline(PREVIOUS, "lines/", A)).names).toEqual(ALL_OF_A.names);
     });
 
-    it.each([0, SELECTION_GUARDS_MAX])("[COL99] its expiry spares a selection after %i prefixes", async (count) => {
+    it("[COL99] its expiry spares a selection", async () => {
       const device = await startShop(create());
-      const page = device.openPage(CURRENT);
-      await Promise.all(times(count, (index) => page.visit(`other/${index}/`, A)));
-      await page.visit("lines/", A);
+      await device.openPage(CURRENT).visit("lines/", A);
       device.pass(-31 * DAY_MS);
       await device.openPage(PREVIOUS).visit("unused/", A);
       device.pass(31 * DAY_MS);
       await device.openPage(PREVIOUS).visit("other/");
-      const prefixes = await device.inStore(async ({ rows }) =>
-        [...(await rows.get(1)).values()].map((it) => it.prefix),
-      );
-      expect([prefixes.length, prefixes.at(-1)]).toEqual([count + 1, count ? "" : "lines/"]);
       expect(await device.readOffline(CURRENT, "lines/", A)).toEqual(ALL_OF_A);
     });
 

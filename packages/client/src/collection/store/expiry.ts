@@ -16,7 +16,7 @@ import type { Placement, RowContext, RowStores } from "./placement.ts";
 import { checkRow, readSound } from "./readable.ts";
 import { EXPIRY, SELECTED, SURPLUS, nameOf, readCopies, spanOf } from "./stored-rows.ts";
 import type { Span } from "./stored-rows.ts";
-import { removeUnused, removeUnusedGuards, storeSelections } from "./stored-selections.ts";
+import { removeUnused } from "./stored-selections.ts";
 import type { SelectionKey } from "./stored-selections.ts";
 import { placeRows } from "./write-rows.ts";
 
@@ -54,7 +54,6 @@ export async function stepExpiry(stores: RowStores, context: RowContext): Promis
   let placements = new Map<string, Placement>();
   if (position.phase === "done") return { placements, startedAt, isDone: true };
 
-  await storeSelections(rows, [], context);
   if (position.phase === "selections") position = await stepSelections(stores, position.from, context.now);
   if (position.phase === "rows") ({ position, placements } = await stepRows(stores, position.from, context));
   rows.put({ startedAt, position } satisfies Run, EXPIRY);
@@ -70,7 +69,6 @@ function currentRun(stored: Run | null | undefined, now: number): Run {
 async function stepSelections({ rows }: RowStores, from: SelectionKey | undefined, now: number): Promise<Position> {
   const next = await removeUnused(rows, from, now);
   if (next) return { phase: "selections", from: next };
-  await removeUnusedGuards(rows, now);
   if ((await rows.get(SURPLUS)) === undefined) return DONE;
   rows.delete(SURPLUS);
   return { phase: "rows", from: "" };

@@ -7,11 +7,9 @@
  *   mark as complete at any time. So a row that only selections need has the other key.
  * - `[name]`: the rows that are set aside.
  * - `[3, prefix, id]`: a selection.
- * - `1`: a map of guards, and of selections that each write converts; see `stored-selections.ts`.
  * - `2`: the marks of `storage/forgotten.ts`.
  * - `4`: how far `expiry.ts` has come. `5`: the note for it that some rows may be surplus.
- * - `0`, `[0, id, name]` and `[0, id, [name]]`: selections with their own copies of rows, which each write converts. A
- *   tab that stores those writes all its rows again before it marks a selection that has been removed.
+ * - `0`, `1` and `[0, …]`: earlier layouts, which `earlier-rows.ts` converts.
  */
 import type { Key, KeyRange } from "../../storage/backend.ts";
 import { STORE_PAGE_ROWS } from "../../wire/collection-limits.ts";
@@ -20,7 +18,7 @@ import type { RecordDatabase } from "./database.ts";
 import { checkRow, readSound } from "./readable.ts";
 import type { Reader } from "./readable.ts";
 
-/** What the store has of one name. It has several `rows` only while some are yet to be converted. */
+/** What the store has of one name. It has several `rows` if two tabs have used different keys. */
 export interface Copies {
   readonly rows: Row[];
   readonly aside: Row[];
@@ -46,12 +44,10 @@ interface Page extends FoundRows {
 /** The lowest and the highest name. */
 export type Span = readonly [string, string];
 
-export const EARLIER = 0;
 export const SELECTED = 1;
 export const SELECTIONS = 3;
 export const EXPIRY = 4;
 export const SURPLUS = 5;
-export const EARLIER_ROWS: KeyRange = [[EARLIER], [SELECTED]];
 
 const KEY_OF = {
   whole: (name: string): Key => name,
@@ -71,10 +67,6 @@ export function nameOf(key: Key): string {
   return String(typeof key === "object" ? key.at(-1) : key);
 }
 
-export function isEarlier(key: Key): boolean {
-  return (key as Key[])[0] === EARLIER;
-}
-
 /** `isVerified`: see `RecordDatabase.verifiesValues`. `given` has the entries of a single span that were read already. */
 export async function readCopies(
   store: Reader,
@@ -86,8 +78,7 @@ export async function readCopies(
   const damaged: Key[] = [];
   const check = (entry: Entry): unknown =>
     Array.isArray(entry) ? entry.every((row) => checkRow(row, isVerified)) : checkRow(entry, isVerified);
-  const add = (row: Row, place: Place | "earlier", isAside: boolean): void => {
-    if (place === "earlier" && !spans.some(([low, high]) => low <= row.name && row.name <= high)) return;
+  const add = (row: Row, place: Place, isAside: boolean): void => {
     const lacksChecksum = !isVerified && !isAside && !row.checksum;
     // Most names have only this row, and an array that grows would reserve space for many.
     if (place === "whole" && !isAside && !copies.has(row.name))
@@ -98,14 +89,13 @@ export async function readCopies(
     (isAside ? own.aside : own.rows).push(row);
     if (place === "whole" || place === "selected") own[place] = row;
   };
-  const read = async (range: KeyRange, place: Place | "earlier"): Promise<void> => {
+  const read = async (range: KeyRange, place: Place): Promise<void> => {
     for (const entry of await readSound(store, range, check, (key) => damaged.push(key), given?.get(place))) {
       if (Array.isArray(entry)) for (const row of entry) add(row, place, true);
       else add(entry, place, false);
     }
   };
-  const reads = spans.flatMap((span) => PLACES.map((place) => read(rangeOf(place, span), place)));
-  if (spans.length) await Promise.all([...reads, read(EARLIER_ROWS, "earlier")]);
+  await Promise.all(spans.flatMap((span) => PLACES.map((place) => read(rangeOf(place, span), place))));
   // The cluster that the device has reached last comes first.
   for (const { rows } of copies.values()) if (rows.length > 1) rows.sort((one, other) => other.since - one.since);
   return { copies, damaged };
@@ -145,8 +135,7 @@ export async function* readNames(database: RecordDatabase): AsyncGenerator<strin
 
 /** The keys of all rows under a prefix, in any form. */
 export async function keysUnder(store: Reader, prefix: string): Promise<Key[]> {
-  const ranges = [...PLACES.map((place) => rangeOf(place, spanOf(prefix))), EARLIER_ROWS];
-  const found = await Promise.all(ranges.map((range) => store.getAllKeys(range)));
+  const found = await Promise.all(PLACES.map((place) => store.getAllKeys(rangeOf(place, spanOf(prefix)))));
   return found.flatMap((keys) => keys.filter((key) => nameOf(key).startsWith(prefix)));
 }
 
