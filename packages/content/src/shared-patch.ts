@@ -2,7 +2,7 @@
 import { encodeUtf8 } from "lib0/string";
 import * as Y from "yjs";
 import { editValue } from "./diff/edit-value.ts";
-import { parseJson } from "./formats/parse-json.ts";
+import { checkValue, parseJson } from "./formats/parse-json.ts";
 import { stringifyJson } from "./formats/stringify-json.ts";
 import { CONTENT_BYTES_MAX } from "./limits.ts";
 import { Containers } from "./model/containers.ts";
@@ -19,8 +19,7 @@ const DEFAULT_ORIGIN = Symbol("shared patch");
  * Errors, which leave the content unchanged: YARROW_CONTENT_INVALID, YARROW_UPDATE_TOO_LARGE.
  */
 export function applySharedPatch(doc: Y.Doc, patch: unknown, place?: Place, origin: unknown = DEFAULT_ORIGIN): void {
-  const source = stringifyJson(patch, true);
-  if (encodeUtf8(source).length > CONTENT_BYTES_MAX) throw tooLarge(`${CONTENT_BYTES_MAX} bytes`);
+  const source = sourceOf(patch);
   const apply = (target: Y.Doc): void => {
     const [root, value] = [chooseRoot(target, "data", "merge-patch"), parseJson(source)];
     target.transact((transaction) => {
@@ -38,9 +37,17 @@ export function applySharedPatch(doc: Y.Doc, patch: unknown, place?: Place, orig
   apply(doc);
 }
 
-/** The patch's present value, as plain JSON. Errors: YARROW_CONTENT_INVALID. */
+/** The patch's present value, as plain JSON. Errors: those of {@link applySharedPatch} that depend on no document. */
 export function copyPatch(patch: unknown): unknown {
-  return JSON.parse(stringifyJson(patch, true));
+  const value = parseJson(sourceOf(patch));
+  checkValue(value, undefined);
+  return value;
+}
+
+function sourceOf(patch: unknown): string {
+  const source = stringifyJson(patch, true);
+  if (encodeUtf8(source).length > CONTENT_BYTES_MAX) throw tooLarge(`${CONTENT_BYTES_MAX} bytes`);
+  return source;
 }
 
 function hasXml({ store }: Y.Doc): boolean {

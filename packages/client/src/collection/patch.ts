@@ -22,9 +22,9 @@ export function readOutline(update: Uint8Array): Outline | undefined {
   return PeerOutline.of(update);
 }
 
-/** Also copies a Proxy, such as a reactive object. Throws if the patch is not JSON. */
-export function copyOf(patch: object): object {
-  return copyPatch(patch) as object;
+/** Also copies a Proxy, such as a reactive object. Throws if no record could take the patch. */
+export function copyOf(patch: unknown): unknown {
+  return copyPatch(patch);
 }
 
 /** `place` gives new nested objects the same ids on every device. Throws if the patch is invalid. */

@@ -16,8 +16,6 @@ export const SELECTION_USE_MS = 3_600_000;
 export const EXPIRY_INTERVAL_MS = 86_400_000;
 /** The selections of one prefix against which a write tests a row. With more, the row stays until the next such search. */
 export const WRITE_SELECTIONS_MAX = 32;
-/** The prefixes whose selected rows have a guard of their own; see `stored-selections.ts`. All others share one. */
-export const SELECTION_GUARDS_MAX = 16;
 /** Keys in one read of the search for the stored prefixes of a name. Higher: fewer reads, but larger ones. */
 export const PREFIX_PAGE_KEYS = 16;
 /** The encoded size of the records that stay after they have left a selection, so that a lagging peer does not bring them back. */
@@ -51,7 +49,7 @@ export const PULL_CHANGES = 5_000;
 export const PULL_CURSORS_MAX = 8;
 /** Writes in one request. */
 export const PUSH_WRITES_MAX = 100;
-/** Edits of one record that a device joins into one write. */
+/** The Yjs client ids that one write names. */
 export const JOINED_EDITS_MAX = 256;
 /** A record up to this size always travels whole. Of a larger one, only the changes do. */
 export const RECORD_WHOLE_BYTES_MAX = 768;
@@ -62,16 +60,16 @@ export const EXTENT_SMALL_BYTES = 256;
 export const OWN_WRITE_MS = 1_000;
 /** States of one record that a device keeps apart, because each has content from a different cut-off peer. */
 export const ROW_PARTS_MAX = 8;
-/** Saved or discarded edits that a tab remembers, so that a late message cannot bring them back. */
-export const REMOVED_EDITS_MAX = 10_000;
+/** How long stored calls gather before they are folded into their entries. Higher: less work, but other tabs see them later. */
+export const FOLD_DELAY_MS = 50;
+/** The sources of changes, two for each page, of which the store remembers how far it has run them. */
+export const QUEUE_SOURCES_MAX = 128;
 /** Prefixes for which the outbox sends records at the same time. */
 export const OUTBOX_PREFIXES_MAX = 4;
-/** How long the outbox leaves a new edit to the tab that has made it. */
+/** How long a tab leaves a stored call to the tab that has made it. */
 export const OTHER_TAB_MS = 2_000;
-/** How long patches wait for the first records of a new list, before they are shown and stored without them. */
-export const FIRST_RECORDS_MS = 1_000;
-/** A patch that waits for its record replaces the values of that record up to this age. An older one is concurrent. */
-export const EARLY_PATCH_MS = 60_000;
+/** A call that waits for its record replaces the values of that record up to this age. An older one lists them as conflicts. */
+export const PROMPT_ANSWER_MS = 60_000;
 /** A line of records, or a request with writes, is complete once it has this size. */
 export const RECORD_BATCH_BYTES = 262_144;
 /** The body of a request with writes. It holds the largest document in Base64. */
@@ -101,13 +99,13 @@ export const BODY_PART_BYTES_MAX = 524_288;
 /** How long such a part should take, and how long it may take while its peer passes readiness checks. */
 export const BODY_PART_MS = 4_000;
 export const BODY_PART_MS_MAX = 20_000;
-/** How long a write waits for the offline store to note that it is being sent. */
+/** Time between the checks of a write that waits for the offline store. */
 export const ATTEMPT_NOTE_MS = 1_000;
 /** Time between attempts to send a refused write. Each attempt sends one record, and its success releases the others. */
 export const REFUSED_WRITE_RETRY_MS = 10_000;
 /** For lost content that the user has had no right to give back, that time doubles up to this. */
 export const WITHHELD_RETRY_MS_MAX = 300_000;
-/** How long a collection waits for the offline store before it connects without it. */
+/** How long a collection waits for the offline store before it connects or sends without it. */
 export const STORE_LOAD_MS = 10_000;
 /** Time between attempts to use an offline store that has failed. */
 export const STORE_RETRY_MS = 5_000;
@@ -118,8 +116,6 @@ export const STORE_REOPEN_MS = 100;
  * peer, because the cluster may have been restored from a backup.
  */
 export const DELETION_HOLD_MS = 3_600_000;
-/** Deleted drafts that a tab remembers, in case another tab is creating them again at that moment. */
-export const DELETED_DRAFTS_MAX = 100;
 /** Records of other clusters that a device keeps hidden: the names per client, and the clusters per name. */
 export const ASIDE_NAMES_MAX = 100_000;
 export const ASIDE_CLUSTERS_MAX = 4;

@@ -1,4 +1,5 @@
 /** Test helpers: peers that serve collections, and devices whose network can be cut. */
+import { IDBObjectStore } from "fake-indexeddb";
 import { onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
 import type { Authorize } from "@yarrow/core/src/api/auth.ts";
@@ -44,9 +45,36 @@ export function inStore(offline: string, task) {
   return storage.visit(privateDatabase(storage.namespace, "records"), { rows: {}, edits: {}, complete: {} }, task);
 }
 
-export async function storedNames(offline: string, store = "rows") {
-  const rows = await inStore(offline, (stores) => stores[store].getAll());
-  return rows.flatMap(({ name, state, update }) => (state || update ? name : [])).sort();
+/** Runs a transaction on the stored entries of a user's queue. */
+export function inQueue(offline: string, task) {
+  const storage = new UserStorage(browserStorage, offline);
+  return storage.visit(privateDatabase(storage.namespace, "queue"), { entries: {} }, ({ entries }) => task(entries));
+}
+
+/** Runs a transaction on the calls that are not folded into their entries yet. */
+export function inJournal(offline: string, task) {
+  const storage = new UserStorage(browserStorage, offline);
+  const schema = { calls: { autoIncrement: true } };
+  return storage.visit(privateDatabase(storage.namespace, "calls"), schema, ({ calls }) => task(calls));
+}
+
+/** Makes writes to the named object stores fail until the returned function is called. */
+export function fillStore(...stores: string[]): () => void {
+  const spies = ["put", "add"].map((method) => {
+    const original = IDBObjectStore.prototype[method];
+    return vi.spyOn(IDBObjectStore.prototype, method).mockImplementation(function (...entry) {
+      if (stores.includes(this.name)) throw new DOMException("the quota is exceeded", "QuotaExceededError");
+      return original.apply(this, entry);
+    });
+  });
+  const free = () => spies.forEach((spy) => spy.mockRestore());
+  onTestFinished(free);
+  return free;
+}
+
+export async function storedNames(offline: string) {
+  const rows = await inStore(offline, (stores) => stores.rows.getAll());
+  return rows.flatMap(({ name, state }) => (state ? name : [])).sort();
 }
 
 /** Opens a page without a network, and closes it. */

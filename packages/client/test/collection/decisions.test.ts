@@ -8,46 +8,36 @@ import { stateOf } from "./collections.ts";
 const ERASED = 2 ** 20;
 
 it.each([
-  ["followed", "nothing", "nothing", "apply", "apply"],
-  ["absent", "nothing", "nothing", "apply", "apply"],
-  ["unconfirmed", "peer", "nothing", "wait", "apply"],
-  ["remembered", "peer, forced", "nothing, forced", "wait", "unavailable"],
-  ["edited", "nothing", "nothing, forced", "apply", "apply"],
-  ["stored", "peer, forced", "store, forced", "wait", "unavailable"],
-  ["awaited", "peer, forced", "store, forced", "wait", "apply"],
-  ["ended", "peer", "nothing", "wait", "unavailable"],
-  ["unknown", "peer", "nothing", "wait", "unavailable"],
-])("[COL31] a patch of a name that is %s waits for %s online and for %s offline", (known, ...expected) => {
-  const reaches = ["connected", "offline"];
-  const patches = reaches.map((reach) => planPatch(known, reach));
-  expect([
-    ...patches.map(({ waitsFor, writesUnchanged }) => (writesUnchanged ? `${waitsFor}, forced` : waitsFor)),
-    ...reaches.map((reach) => planDeletion(known, reach, "other rows")),
-  ]).toEqual(expected);
-  for (const reach of reaches) expect(planDeletion(known, reach, "record")).toBe("apply");
+  ["record", "row", "row", "row", "row"],
+  ["remembered", "peer", "row", "peer", "unavailable"],
+  ["absent", "peer", "peer", "draft", "draft"],
+  ["patched", "peer", "peer", "peer", "draft"],
+  ["unknown", "peer", "peer", "peer", "unavailable"],
+])("[COL31] for a name of the kind %s, a patch means %s online and %s offline", (known, ...expected) => {
+  const plans = [planPatch, planDeletion].flatMap((plan) => [plan(known, false), plan(known, true)]);
+  expect(plans).toEqual(expected);
 });
 
 it.each([
-  [{ outcome: "saved" }, {}, 1, "remove"],
-  [{ outcome: "saved" }, {}, ERASED, "remove"],
-  [{ outcome: "saved" }, { isProbe: true, isOnRememberedRow: true }, ERASED, "reapply"],
-  [{ outcome: "saved" }, { isOnRememberedRow: true }, 2, "remove"],
-  [{ outcome: "saved" }, { isOnRememberedRow: true }, ERASED + 2, "orphan"],
-  [{ outcome: "saved" }, { isOnRememberedRow: true, incarnation: ERASED + 1 }, ERASED + 2, "remove"],
-  [{ outcome: "saved", erased: false }, { isOnRememberedRow: true }, ERASED, "remove"],
-  [{ outcome: "saved", erased: true }, { isOnRememberedRow: true }, 2, "orphan"],
-  [{ outcome: "outdated" }, { incarnation: 0 }, 2, "recreate"],
+  [{ outcome: "saved" }, {}, 1, "save"],
+  [{ outcome: "saved" }, {}, ERASED, "save"],
+  [{ outcome: "saved" }, { isUnlisted: true }, 2, "save"],
+  [{ outcome: "saved" }, { isUnlisted: true }, ERASED + 2, "orphan"],
+  [{ outcome: "saved" }, { isUnlisted: true, incarnation: ERASED + 1 }, ERASED + 2, "save"],
+  [{ outcome: "saved", erased: false }, { isUnlisted: true }, ERASED, "save"],
+  [{ outcome: "saved", erased: true }, { isUnlisted: true }, 2, "orphan"],
+  [{ outcome: "outdated" }, { incarnation: 0 }, 2, "reopen"],
   [{ outcome: "outdated" }, { incarnation: 0 }, 1, "postpone"],
+  [{ outcome: "outdated" }, { incarnation: 0, update: undefined }, 1, "reopen"],
   [{ outcome: "deleted" }, {}, 2, "refuse"],
   [{ outcome: "deleted" }, {}, ERASED, "orphan"],
   [{ outcome: "denied" }, {}, 1, "refuse"],
   [{ outcome: "invalid" }, {}, 1, "refuse"],
   [{ outcome: "too-large" }, {}, 1, "refuse"],
   [{ outcome: "later" }, {}, 1, "postpone"],
-  [{ outcome: "skipped" }, {}, 1, "resend"],
-  [{ outcome: "needs-base" }, {}, 1, "resend with base"],
-])("[COL51] the answer %j to edits with %j, at incarnation %d, means %s", (result, sent, present, plan) => {
-  expect(planAnswer(result, { isProbe: false, isOnRememberedRow: false, incarnation: 1, ...sent }, present)).toBe(plan);
+])("[COL51] the answer %j to a write with %j, at incarnation %d, means %s", (result, sent, present, plan) => {
+  const { isUnlisted = false, ...sealed } = { incarnation: 1, update: stateOf({}), ...sent };
+  expect(planAnswer(result, sealed, isUnlisted, present)).toBe(plan);
 });
 
 const A = stateOf({ a: 1 });

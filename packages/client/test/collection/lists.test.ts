@@ -30,7 +30,7 @@ function recordWrites() {
   const names = [];
   intercept(async (_url, body, send) => {
     const response = await send();
-    names.push(...(JSON.parse(body).writes ?? []).map(({ name }) => name));
+    names.push(...(JSON.parse(body).writes ?? []).flatMap(({ name, update }) => (update ? name : [])));
     return response;
   });
   return names;

@@ -1,10 +1,9 @@
-/** Collections with an offline store: reloads, tabs, open documents and a full store. A new client is a new page. */
-import { IDBObjectStore } from "fake-indexeddb";
-import { expect, it, onTestFinished, vi } from "vitest";
+/** Collections with an offline store: reloads, tabs and a full store. A new client is a new page. */
+import { expect, it } from "vitest";
 import { sendOfflineEdits } from "../../src/extras.ts";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 import { startPeer, until } from "@yarrow/core/test/peers.ts";
-import { authorize, goOffline, loadPumps, openPumps, put, shown, stored } from "./collections.ts";
+import { authorize, fillStore, goOffline, inJournal, loadPumps, openPumps, put, shown, stored } from "./collections.ts";
 
 useIndexedDb();
 
@@ -19,17 +18,6 @@ async function offlineDevice(options = {}) {
     return page;
   };
   return { ...device, peer, offline, openPage };
-}
-
-/** Makes writes to the named object stores fail until the returned function is called. */
-function fillStore(...stores: string[]): () => void {
-  const { put: original } = IDBObjectStore.prototype;
-  const spy = vi.spyOn(IDBObjectStore.prototype, "put").mockImplementation(function (...entry) {
-    if (stores.includes(this.name)) throw new DOMException("the quota is exceeded", "QuotaExceededError");
-    return original.apply(this, entry);
-  });
-  onTestFinished(() => spy.mockRestore());
-  return () => spy.mockRestore();
 }
 
 it("[COL9] loads and takes writes without a network, across reloads, and a logout deletes it all", async () => {
@@ -102,56 +90,11 @@ it("[COL8] a refused write survives a reload, and is saved once it is allowed", 
   expect(await stored(peer, "pumps/1")).toMatchObject({ note: "refused" });
 });
 
-it("[COL10] opens a record offline that was never opened, and passes edits both ways", async () => {
-  const { peer, client, wire, openPage } = await offlineDevice();
-  client.close();
-  const page = await openPage();
-  const pump = page.client.open("pumps/1");
-  await until(() => pump.state.loaded);
-  const data = pump.doc.getMap("data");
-  expect([data.toJSON(), pump.state.saved]).toEqual([{ checks: { seal: "ok" } }, true]);
-
-  data.get("checks").set("seal", "by the document");
-  await until(() => shown(page.pumps)[1].checks.seal === "by the document");
-  data.set("note", "by the document");
-  await page.pumps.patch("pumps/1", { note: "by the collection" });
-  const expected = { checks: { seal: "by the document" }, note: "by the collection" };
-  expect(data.toJSON()).toEqual(expected);
-  page.client.close();
-
-  const next = await openPage();
-  expect(shown(next.pumps)[1]).toEqual(expected);
-  wire.mode = "up";
-  await next.pumps.saved();
-  expect([await stored(peer, "pumps/1"), await peer.conflicts()]).toEqual([expected, []]);
-});
-
-it("[COL10] does not merge a record with the offline copy of an earlier document of that name", async () => {
-  const { peer, client, pumps, wire, openPage } = await offlineDevice();
-  wire.mode = "up";
-  const old = client.open("pumps/1");
-  await until(() => old.state.connection === "connected" && old.state.storage === "ready");
-  old.close();
-  await until(() => old.state.connection === "closed");
-  await peer.delete("pumps/1");
-  await put(peer, "pumps/1", { another: true });
-  await until(() => shown(pumps)[1]?.another === true);
-  client.close();
-  wire.cut();
-
-  const page = await openPage();
-  const pump = page.client.open("pumps/1");
-  await until(() => pump.state.connection === "offline" && pump.state.storage === "ready");
-  pump.doc.getMap("data").set("note", "old");
-  await page.pumps.patch("pumps/1", { note: "new" });
-  expect(pump.doc.getMap("data").toJSON()).toEqual({ checks: { seal: "ok" }, note: "old" });
-  expect(shown(page.pumps)[1]).toEqual({ another: true, note: "new" });
-});
-
 it("[COL11] reports a full store, keeps the change in memory, and stores it when there is space", async () => {
-  const { client, pumps, openPage } = await offlineDevice();
+  const { client, pumps, offline, openPage } = await offlineDevice();
   await pumps.patch("pumps/1", { first: true });
-  const free = fillStore("edits");
+  await expect.poll(() => inJournal(offline, (calls) => calls.getAll())).toEqual([]);
+  const free = fillStore("calls", "entries");
   await expect(pumps.patch("pumps/1", { second: true })).rejects.toMatchObject({ code: "storage" });
   expect(pumps.state).toMatchObject({ storage: "failed", saved: false, error: { code: "storage" } });
   expect(shown(pumps)[1]).toMatchObject({ first: true, second: true });
@@ -161,14 +104,14 @@ it("[COL11] reports a full store, keeps the change in memory, and stores it when
 
   free();
   await pumps.patch("pumps/2", { third: true });
-  expect(pumps.state.storage).toBe("ready");
+  await until(() => pumps.state.storage === "ready");
   client.close();
   expect(shown((await openPage()).pumps)).toMatchObject({ 1: { first: true, second: true }, 2: { third: true } });
 });
 
 it("[COL11] with a full store, it loads and saves from memory, and is not taken for complete later", async () => {
   const { peer, wire } = await offlineDevice();
-  const free = fillStore("rows", "edits");
+  const free = fillStore("rows", "calls", "entries");
   const offline = crypto.randomUUID();
   const { client, pumps } = await loadPumps([peer], { offline });
   expect(pumps.state).toMatchObject({ loaded: true, storage: "failed" });
@@ -179,12 +122,4 @@ it("[COL11] with a full store, it loads and saves from memory, and is not taken 
   await until(() => next.state.storage === "ready");
   free();
   expect(next.state).toMatchObject({ loaded: false, records: [] });
-});
-
-it("[COL53] a new record opens as a document after its list has closed", async () => {
-  const { client, pumps } = await goOffline(await startPeer({ authorize }), { offline: crypto.randomUUID() });
-  await pumps.patch("pumps/new", { model: "CP-9" });
-  pumps.close();
-  const { doc } = client.open("pumps/new");
-  await expect.poll(() => doc.getMap("data").toJSON()).toEqual({ model: "CP-9" });
 });

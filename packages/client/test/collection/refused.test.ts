@@ -16,6 +16,7 @@ it("[COL27] a refused record has the reason and follows the peer's value, also a
   for (const name of ["pumps/1", "pumps/2"]) await pumps.patch(name, { price: 1 });
   await expect(reconnect()).rejects.toMatchObject({ code: "denied" });
   const refusal = { code: "denied", reason: expect.stringContaining("write") };
+  await until(() => pumps.state.records.every(({ refused }) => refused));
   expect(pumps.state.records).toEqual([
     { name: "pumps/1", value: { price: 1 }, refused: { ...refusal, value: { price: 400 } } },
     { name: "pumps/2", value: { price: 1 }, refused: { ...refusal, value: undefined } },

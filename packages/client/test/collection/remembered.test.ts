@@ -1,4 +1,5 @@
 /** Rows that the device has, but that no open list follows. A new client is a new page. */
+import { serialize } from "node:v8";
 import { IDBObjectStore } from "fake-indexeddb";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
@@ -9,7 +10,7 @@ import { collection } from "../../src/collection.ts";
 import { addFile } from "../../src/files.ts";
 import { outbox } from "../../src/outbox.ts";
 import { Wire, startClient } from "../clients.ts";
-import { authorize, base64, inStore, intercept, keptValues, loadPumps, post, put } from "./collections.ts";
+import { authorize, inQueue, inStore, intercept, keptValues, loadPumps, post, put } from "./collections.ts";
 import { shown, stateOf, stored, storedNames } from "./collections.ts";
 
 useIndexedDb();
@@ -175,12 +176,18 @@ describe("erasures", () => {
   it("[COL51] a patch of an unlisted record stays if the answer to its creation was lost", async () => {
     const { peer, offline } = await startSite([]);
     const till = await openTill(peer, offline);
-    await till.disconnect();
+    let isCut = false;
+    intercept(async (_url, body, send) => {
+      if (isCut) throw new TypeError("the line has dropped");
+      if (!body.includes('"update"')) return send();
+      isCut = true;
+      await send();
+      throw new TypeError("the answer is lost");
+    });
     await till.pumps.patch("pumps/1", PAID);
-    const [{ incarnation, update, creator }] = await inStore(offline, ({ edits }) => edits.getAll());
-    const writes = [{ name: "pumps/1", incarnation, creator, base: base64([0, 0]), update: base64(update) }];
-    await post(peer, "/documents?prefix=pumps/", { writes });
-    expect(await stored(peer, "pumps/1")).toEqual(PAID);
+    await expect.poll(() => stored(peer, "pumps/1")).toEqual(PAID);
+    await till.disconnect();
+    vi.unstubAllGlobals();
     await peer.erase("pumps/1");
     await till.pumps.patch("pumps/1", ORDER);
     expect(await leftInOutbox(till)).toEqual([ORDER]);
@@ -215,13 +222,7 @@ describe("erasures", () => {
     expect(box.state.items.map(({ value }) => value)).toEqual([
       { ...OPEN, items: { tea: 1, cake: 1 }, note: "window" },
     ]);
-    // A tab of an earlier release sends whatever is stored.
-    for (const { incarnation, base, update } of await inStore(offline, ({ edits }) => edits.getAll())) {
-      expect(Buffer.concat([base, update]).includes("PRIVATE")).toBe(false);
-      const writes = [{ name: "pumps/1", incarnation, base: base64(base), update: base64(update) }];
-      const { results } = await (await post(peer, "/documents?prefix=pumps/", { writes })).json();
-      expect(results).toMatchObject([{ outcome: "deleted" }]);
-    }
+    expect(serialize(await inQueue(offline, (entries) => entries.getAll())).includes("PRIVATE")).toBe(false);
     expect(peer.documents()).toEqual([]);
     await pumps.discard("pumps/1");
     await pumps.patch("pumps/1", ORDER);

@@ -9,6 +9,7 @@ import { unsentRecords } from "../../src/collection/views/unsent.ts";
 import { Wire } from "../clients.ts";
 import { authorize, goOffline, inStore, intercept, loadPumps, openPumps, put, shown, stored } from "./collections.ts";
 import { readOffline, storedNames } from "./collections.ts";
+import { inJournal, inQueue } from "./collections.ts";
 
 useIndexedDb();
 
@@ -227,12 +228,15 @@ describe("damage", () => {
     const { peer, offline } = await startSite();
     const first = await goOffline(peer, { offline });
     for (const id of [1, 2]) await first.pumps.patch(`pumps/${id}`, DONE);
+    await expect.poll(() => inJournal(offline, (calls) => calls.getAll())).toEqual([]);
     first.client.close();
-    await inStore(offline, async ({ edits }) => {
-      const edit = (await edits.getAll()).find(({ name }) => name === "pumps/1");
-      edits.put({ ...edit, update: edit.update.slice(0, 5) }, edit.id);
-      edits.put(null, "lost");
+    await inQueue(offline, async (entries) => {
+      const entry = await entries.get("pumps/1");
+      const [{ base }] = entry.pending.calls;
+      base.state = base.state.slice(0, 5);
+      entries.put(entry, "pumps/1");
     });
+    await inJournal(offline, (calls) => calls.add(null));
     const { client, pumps } = await loadPumps([peer], { offline });
     const unsent = unsentRecords(client, () => {});
     onTestFinished(() => unsent.close());
@@ -242,8 +246,9 @@ describe("damage", () => {
     expect(pumps.state).toMatchObject({ saved: false, storage: "ready", error: { code: "storage" } });
     await expect(pumps.saved()).rejects.toThrow("pumps/1");
     for (const item of unsent.items()) await unsent.discard(item);
-    const left = await inStore(offline, ({ edits }) => edits.getAll());
-    expect([listed(), pumps.state.saved, left]).toEqual([[], true, []]);
+    expect([listed(), pumps.state.saved]).toEqual([[], true]);
+    await expect.poll(() => inQueue(offline, (entries) => entries.getAllKeys(["", []]))).toEqual([]);
+    await expect.poll(() => inJournal(offline, (calls) => calls.getAll())).toEqual([]);
   });
 
   it("[COL44] a page writes its rows and edits again after the store has been cleared", async () => {

@@ -10,6 +10,7 @@ import { addFile, uploads } from "../../src/files.ts";
 import { outbox } from "../../src/outbox.ts";
 import { SELECTION_UNUSED_MS } from "../../src/wire/collection-limits.ts";
 import { Wire, startClient } from "../clients.ts";
+import { inJournal, inQueue } from "./collections.ts";
 import { readOffline, storedNames } from "./collections.ts";
 import { authorize, goOffline, intercept, loadPumps, openPumps, post, put, shown, stored } from "./collections.ts";
 
@@ -196,7 +197,8 @@ describe("writing", () => {
     expect([await stored(peer, "pumps/old"), await peer.conflicts()]).toEqual([{ ...DONE, note: 2 }, []]);
     await pumps.patch("pumps/1", DONE);
     expect(shown(pumps)).toEqual({ 2: OPEN });
-    await Promise.all(["old", "never", "\0"].map((name) => pumps.delete(`pumps/${name}`)));
+    await Promise.all(["old", "never"].map((name) => pumps.delete(`pumps/${name}`)));
+    await expect(pumps.delete("pumps/\0")).rejects.toMatchObject({ code: "invalid" });
     await pumps.saved();
     expect(peer.documents().map(({ name }) => name)).toEqual(["pumps/1", "pumps/2"]);
     await expect.poll(() => storedNames(offline)).toEqual(["pumps/2"]);
@@ -331,16 +333,23 @@ describe("the offline store", () => {
     const stock = collection(client, "stock/");
     await until(() => stock.state.loaded);
     wire.cut();
-    const { put: original } = IDBObjectStore.prototype;
-    const full = vi.spyOn(IDBObjectStore.prototype, "put").mockImplementation(function (value, key) {
-      if (value.name === "stock/seals") throw new DOMException("the quota is exceeded", "QuotaExceededError");
-      return original.call(this, value, key);
+    const spies = ["put", "add"].map((method) => {
+      const original = IDBObjectStore.prototype[method];
+      return vi.spyOn(IDBObjectStore.prototype, method).mockImplementation(function (...entry) {
+        if (JSON.stringify(entry).includes("stock/seals")) throw new DOMException("no space", "QuotaExceededError");
+        return original.apply(this, entry);
+      });
     });
-    onTestFinished(() => full.mockRestore());
-    const unsent = () => storedNames(offline, "edits");
+    const free = () => spies.forEach((spy) => spy.mockRestore());
+    onTestFinished(free);
+    const unsent = async () => {
+      const notes = (await inJournal(offline, (calls) => calls.getAll())).flat();
+      const folded = await inQueue(offline, (entries) => entries.getAllKeys(["", []]));
+      return [...new Set([...notes.map(({ name }) => name), ...folded])].sort();
+    };
     const results = await Promise.allSettled([pumps.patch("pumps/3", OPEN), stock.patch("stock/seals", { sold: 1 })]);
     expect([results.map(({ reason }) => reason?.code), await unsent()]).toEqual([["storage", "storage"], []]);
-    full.mockRestore();
+    free();
     await pumps.patch("pumps/1", DONE);
     expect(await unsent()).toEqual(["pumps/1", "pumps/3", "stock/seals"]);
   });

@@ -3,7 +3,7 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 import { settle, startPeer, until } from "@yarrow/core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
-import { EARLY_PATCH_MS } from "../../src/wire/collection-limits.ts";
+import { PROMPT_ANSWER_MS } from "../../src/wire/collection-limits.ts";
 import { authorize, goOffline, intercept, keptValues, loadPumps, openPumps, put } from "./collections.ts";
 import { shown, stored } from "./collections.ts";
 
@@ -70,7 +70,7 @@ it("[COL62] a patch that has grown old is concurrent with the record that arrive
   const release = holdRequests();
   await pumps.patch("pumps/1", { note: "before the sleep" });
   const now = Date.now.bind(Date);
-  const clock = vi.spyOn(Date, "now").mockImplementation(() => now() + 2 * EARLY_PATCH_MS);
+  const clock = vi.spyOn(Date, "now").mockImplementation(() => now() + 2 * PROMPT_ANSWER_MS);
   onTestFinished(() => clock.mockRestore());
   await put(peer, "pumps/1", { note: "later" });
   release();
@@ -84,7 +84,7 @@ it("[COL62] after the clock is set back, an earlier patch is concurrent with its
   const { pumps } = await loadPumps([peer], { where: { status: "running" } });
   const release = holdRequests();
   const now = Date.now.bind(Date);
-  const clock = vi.spyOn(Date, "now").mockImplementation(() => now() + 10 * EARLY_PATCH_MS);
+  const clock = vi.spyOn(Date, "now").mockImplementation(() => now() + 10 * PROMPT_ANSWER_MS);
   onTestFinished(() => clock.mockRestore());
   await pumps.patch("pumps/1", { note: "from a fast clock" });
   clock.mockRestore();

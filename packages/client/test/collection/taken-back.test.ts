@@ -3,7 +3,7 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { outbox } from "../../src/outbox.ts";
-import { authorize, goOffline, inStore, intercept, loadPumps, openPumps } from "./collections.ts";
+import { authorize, goOffline, inQueue, intercept, loadPumps, openPumps } from "./collections.ts";
 import { post, put, shown, stored } from "./collections.ts";
 
 useIndexedDb();
@@ -26,7 +26,7 @@ async function startShop() {
 
 const isRefused = ({ pumps }) => !!pumps.state.records[0]?.refused;
 const openAttempts = async (offline) =>
-  (await inStore(offline, ({ edits }) => edits.getAll())).flatMap(({ attempts }) => attempts);
+  (await inQueue(offline, (entries) => entries.get("pumps/1"))).pending.open ?? [];
 
 it("[COL45] a refused field that is set back leaves no trace, and the other fields are saved once", async () => {
   const { peer, hasTrace } = await startShop();

@@ -49,12 +49,3 @@ it("[COL26] a field is set back at a peer that has saved the first patch without
   await pumps.saved();
   expect(await stored(peer, "pumps/1")).toEqual(BEFORE);
 });
-
-it("[COL26] a field is set back in a document that has been opened meanwhile", async () => {
-  const { client, pumps } = await startOffline();
-  await pumps.patch("pumps/1", { status: "done" });
-  const data = client.open("pumps/1").doc.getMap("data");
-  await until(() => data.get("status") === "done");
-  await pumps.patch("pumps/1", { status: "open" });
-  expect(data.get("status")).toBe("open");
-});

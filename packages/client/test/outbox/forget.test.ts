@@ -10,7 +10,7 @@ import { forget, outbox } from "../../src/outbox.ts";
 import { UserStorage, privateDatabase } from "../../src/storage/user-storage.ts";
 import { END_CHECKPOINT_NAMES_MIN } from "../../src/wire/limits.ts";
 import { Wire, startClient, storedText, textOf } from "../clients.ts";
-import { intercept, put, stored } from "../collection/collections.ts";
+import { fillStore, intercept, put, stored } from "../collection/collections.ts";
 import { BACKENDS, fail, faulty } from "../storage/backends.ts";
 
 useIndexedDb();
@@ -18,6 +18,8 @@ useIndexedDb();
 const TEAM = "team/7/";
 const SCHEMAS = {
   records: { rows: {}, edits: {}, complete: {} },
+  calls: { calls: { autoIncrement: true } },
+  queue: { entries: {} },
   files: { blobs: {}, unsent: {}, kept: {} },
   checkpoints: { checkpoints: {}, times: {} },
   forgotten: { marks: {} },
@@ -231,19 +233,21 @@ it("[WEB143] rows leave under all their keys, and names leave the checkpoints", 
 });
 
 it("[WEB143] a saved edit leaves too, if the tab that has made it has failed to remove it", async () => {
-  const { wire, store, tab, secrets } = await startDevice(BACKENDS[0][1]());
+  const { wire, tab, secrets } = await startDevice(BACKENDS[0][1]());
   const client = tab();
   const list = await connected(collection(client, TEAM));
-  const visit = (work) => store.visit(privateDatabase(store.namespace, "records"), SCHEMAS.records, work);
-  const storedEdits = () => visit(({ edits }) => edits.getAll());
   wire.cut();
   await list.patch(`${TEAM}a`, { open: false });
-  const [edit] = await storedEdits();
+  let free;
+  intercept((_url, body, send) => {
+    if (body.includes('"update"')) free ??= fillStore("entries");
+    return send();
+  });
   wire.mode = "up";
   client.reconnect();
   await list.saved();
-  await expect.poll(storedEdits).toEqual([]);
-  await visit(({ edits }) => edits.put(edit, edit.id));
+  await until(() => list.state.storage === "failed");
+  free();
   wire.cut();
   expect(await forget(client, TEAM)).toEqual({ unsent: [] });
   expect(await secrets()).toEqual([]);
