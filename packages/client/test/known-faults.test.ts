@@ -4,27 +4,17 @@
  */
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import * as Y from "yjs";
 import { MODELS, visit } from "@yarrow/core/test/features/conflicts/boards.ts";
 import { cut, heal, split } from "@yarrow/core/test/features/conflicts/outage.ts";
 import { patch, startClinics } from "@yarrow/core/test/features/moves/clinics.ts";
-import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
-import { settle, startPeer, until } from "@yarrow/core/test/peers.ts";
-import { Wire } from "./clients.ts";
-import { authorize, loadPumps, stored } from "./collection/collections.ts";
+import { stored } from "./collection/collections.ts";
 import { FAULT_SCENES } from "./simulation/fault-scenes.ts";
-
-useIndexedDb();
 
 /** The faults without a scene in the simulation, each with the file and the title of its test. */
 const FAULT_TESTS = {
   "One conflict that two disconnected sites restore": ["known-faults.test.ts", "† two sites restore one sale twice"],
   "A `YKeyValue` field that is set back after a revert": ["known-faults.test.ts", "† a restore skips a field"],
   "Hidden content that is too large": ["document/hidden.test.ts", "hidden content is dropped if a peer refuses it"],
-  "A refused draft that is discarded while it is open as a document": [
-    "known-faults.test.ts",
-    "† a discarded draft replaces a newer value",
-  ],
   "A [move between spaces](documents.md#late-changes)": [
     "known-faults.test.ts",
     "† late changes miss a moved document",
@@ -40,34 +30,6 @@ it("[COL362] every known fault has a scene or a test, and every such scene or te
   expect(new Set(rows)).toEqual(new Set([...Object.keys(FAULT_SCENES), ...Object.keys(FAULT_TESTS)]));
   for (const [file, title] of Object.values(FAULT_TESTS))
     expect(read(file)).toMatch(new RegExp(`${title}.*",\\s+(LONG|async)`));
-});
-
-it("† a discarded draft replaces a newer value", async () => {
-  const validate = { "pumps/": ({ after }) => (after?.data?.price > 100 ? "Too expensive" : undefined) };
-  const peer = await startPeer({ authorize, validate, query: false });
-  const wire = await Wire.to(peer);
-  const { client, pumps } = await loadPumps([wire], { offline: crypto.randomUUID() });
-  const form = client.open("pumps/1");
-  await until(() => form.state.connection === "connected");
-  await pumps.patch("pumps/1", { price: 500, note: "Ann's" });
-  await until(() => form.isRefused && !!pumps.state.records[0].refused);
-  // Of two concurrent values, that of the lower client id loses.
-  const bobs = Object.assign(new Y.Doc(), { clientID: 65_536 });
-  const bobWrites = (fields) => {
-    for (const [key, value] of Object.entries(fields)) bobs.getMap("data").set(key, value);
-    return peer.importUpdate("pumps/1", Y.encodeStateAsUpdate(bobs));
-  };
-  await bobWrites({ note: "older", guest: "Bob" });
-  await until(() => form.doc.getMap("data").has("guest") && "guest" in pumps.state.records[0].value);
-  wire.cut();
-  await pumps.discard("pumps/1");
-  await bobWrites({ note: "newer" });
-  wire.mode = "up";
-  form.reconnect();
-  await form.saved();
-  await settle(peer);
-  expect(await stored(peer, "pumps/1")).toEqual({ note: "older", guest: "Bob" });
-  expect((await peer.conflicts()).map(({ value }) => value)).toContain("newer");
 });
 
 it("† two sites restore one sale twice", async () => {

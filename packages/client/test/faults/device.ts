@@ -211,6 +211,8 @@ export class Device {
     await this.healNetwork();
     await this.until("storage stays busy", () => !this.pages.some(({ storage }) => storage.isBusy));
     await this.checkLogouts();
+    // The previous release cannot send the patches of this one.
+    this.release = "current";
     for (const user of USERS) this.openPage(user);
     const pages = this.pages.filter(({ isEnded }) => !isEnded);
     const isListed = (change) =>

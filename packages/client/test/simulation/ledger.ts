@@ -1,7 +1,7 @@
 /** What was written, what each user had seen by then, and the excuses for a word's absence. README.md lists them. */
 import * as Y from "yjs";
 import { writtenIncarnation } from "@yarrow/protocol/incarnation";
-import { EARLY_PATCH_MS } from "../../src/wire/collection-limits.ts";
+import { PROMPT_ANSWER_MS } from "../../src/wire/collection-limits.ts";
 import { now } from "./time.ts";
 import { wordsIn, wordsInBase64, wordsOf } from "./words.ts";
 
@@ -10,7 +10,7 @@ const isSameRecord = (one, other) =>
 
 /** Whether a blind change may replace a value that arrives now without listing it. */
 const mayAwaitRecord = ({ promise, patch, isOnline, endedAt }) =>
-  isOnline && (promise === "none" || (patch && now() <= endedAt + EARLY_PATCH_MS));
+  isOnline && (promise === "none" || (patch && now() <= endedAt + PROMPT_ANSWER_MS));
 
 export class Ledger {
   /** The patches and deletions of the tabs and the office, oldest first. */

@@ -1,6 +1,6 @@
 /** What the users, the office, the network and the storage do. Each step works in any state of the world. */
 import { lastErasure } from "@yarrow/protocol";
-import { EARLY_PATCH_MS, RECORD_INLINE_BYTES_MAX, RECORD_WHOLE_BYTES_MAX } from "../../src/wire/collection-limits.ts";
+import { PROMPT_ANSWER_MS, RECORD_INLINE_BYTES_MAX, RECORD_WHOLE_BYTES_MAX } from "../../src/wire/collection-limits.ts";
 import { asOffice, failReads, holdAnswers } from "./answer-faults.ts";
 import { oneOf } from "./chance.ts";
 import { checkSavedLists, findLastCopies } from "./checks.ts";
@@ -185,7 +185,7 @@ export const FAULT_STEPS = {
     const device = world.devices[step.device];
     world.log(`the device of ${device.user} sleeps`);
     const wake = device.sleep();
-    jump(oneOf([2, 10]) * EARLY_PATCH_MS);
+    jump(oneOf([2, 10]) * PROMPT_ANSWER_MS);
     await pass(1_000);
     await writeAtOffice(world, step, patchOf({ ...step, hasNote: true }));
     await pass(500);
