@@ -6,7 +6,7 @@ import { collection } from "@yarrow/client/collection";
 import { addFile, uploads } from "@yarrow/client/files";
 import { outbox } from "@yarrow/client/outbox";
 import { TRANSPORTS, Wire, storedText, textOf, useTransport } from "@yarrow/client/test/clients.ts";
-import { inStore, put, stored, storedNames } from "@yarrow/client/test/collection/collections.ts";
+import { inStore, put, stored } from "@yarrow/client/test/collection/collections.ts";
 import { loadPrevious } from "@yarrow/client/test/previous-release.ts";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 import { startPeer, until } from "@yarrow/core/test/peers.ts";
@@ -112,6 +112,8 @@ describe("a device's store", () => {
     await until(() => pending().length > 0 && pending().every(({ stored }) => stored));
   }
 
+  const editedNames = (offline) =>
+    inStore(offline, async ({ edits }) => (await edits.getAll()).flatMap(({ name }) => name ?? []));
   const codesOf = (box) => box.state.items.map(({ name, error }) => `${name} ${error?.code}`).sort();
 
   it("[API42] is shared by tabs of both releases, and the current outbox sends their work", async () => {
@@ -166,7 +168,7 @@ describe("a device's store", () => {
     const { peer, wire, offline, tabs } = await startOffline(previous, current);
     await tabs[0].orders.patch("orders/1", { note: "late" });
     tabs[0].client.close();
-    await expect.poll(() => storedNames(offline, "edits")).toEqual([]);
+    await expect.poll(() => editedNames(offline)).toEqual([]);
     wire.mode = "up";
     await tabs[1].orders.saved();
     expect((await ordersAt(peer))["orders/1"]).toEqual({ open: true, note: "late" });
@@ -184,7 +186,7 @@ describe("a device's store", () => {
     await expect.poll(() => stored(peer, "orders/1")).toMatchObject({ note: "first" });
     client.close();
     await put(peer, "orders/1", { note: "second" });
-    expect(await storedNames(offline, "edits")).toEqual(["orders/1"]);
+    expect(await editedNames(offline)).toEqual(["orders/1"]);
 
     await outbox(openPage(current, peer, offline)).saved();
     expect(await stored(peer, "orders/1")).toEqual({ open: true, note: "second", lines: ["tea"] });
