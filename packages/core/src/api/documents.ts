@@ -33,7 +33,8 @@ export interface DocumentHandle<Doc = Y.Doc> extends AsyncDisposable {
    * cluster to read your own writes there.
    *
    * Errors: YARROW_COPIES_MISSING (lists the peers that were reached), YARROW_FOLLOWER, YARROW_DOCUMENT_DELETED,
-   * YARROW_STORE_FULL, YARROW_PEER_CLOSED.
+   * YARROW_STORE_FULL, YARROW_PEER_CLOSED, YARROW_CONFIG_INVALID (a subdocument has no `update` listener, and has content
+   * that the peer lacks under its guid: store that with `importUpdate`).
    */
   saved(options?: {
     readonly copies?: number;

@@ -75,6 +75,8 @@ export interface HandleHost {
   readonly copiesLimitMs?: number | undefined;
   /** Why the peer's role forbids its own writes, or a user's write to `name`. Undefined if it allows them. */
   refusal(name?: string): RoleRefusal | undefined;
+  /** Whether the document of this name has all of the update. */
+  holds(name: string, update: Uint8Array): boolean;
   /** Whether the peer currently rejects local changes. */
   readOnly(): boolean;
   /** Routes the effects for this subscriber id to the handle. */
@@ -127,6 +129,10 @@ export class LiveDocument implements DocumentHandle {
   /** Created on first use. */
   #awareness: HandleAwareness | undefined;
   #applying = false;
+  /** The transaction of the update that is being applied. Its origin is no proof, because the program may use the same. */
+  #remote: Y.Transaction | undefined;
+  /** Set until the edits of a Y.Doc that the program has just destroyed are watched again. */
+  #destruction: Promise<void> | undefined;
   #fruitless = 0;
   #retry: NodeJS.Timeout | undefined;
 
@@ -303,12 +309,15 @@ export class LiveDocument implements DocumentHandle {
     if (timeoutMs !== undefined) checkTimeout(timeoutMs);
     signal?.throwIfAborted();
     if (this.#isInTransaction) await this.#checkSilenced();
+    if (this.#destruction !== undefined) await this.#destruction;
     if (this.#state === "closed") throw closedError(this.name);
     if (this.#refusal !== undefined) {
       const refusal = this.#refusal;
       this.#refusal = undefined;
       throw refusal;
     }
+    const stray = [...this.#doc.subdocs].find((part) => this.#isStray(part));
+    if (stray !== undefined) throw strayError(this.name, stray.guid);
     if (copies === undefined) {
       const { copiesWanted: wanted, copiesLimitMs } = this.#host;
       const limitMs = timeoutMs ?? copiesLimitMs;
@@ -329,9 +338,12 @@ export class LiveDocument implements DocumentHandle {
   #createDoc(doc: Y.Doc = new this.#yjs.Doc()): Y.Doc {
     const yjs = this.#yjs;
     doc.clientID = this.#client = randomClientId();
-    doc.on("beforeTransaction", (transaction) => refuseForeign(yjs, doc, transaction));
-    doc.on("update", (update: Uint8Array, origin: unknown) => {
-      if (origin !== this && !this.#isCleanup(update)) this.#edit(update);
+    doc.on("beforeTransaction", (transaction) => {
+      refuseForeign(yjs, doc, transaction);
+      if (this.#applying) this.#remote ??= transaction;
+    });
+    doc.on("update", (update: Uint8Array, _origin: unknown, _doc: Y.Doc, transaction: Y.Transaction) => {
+      if (transaction !== this.#remote && !this.#isCleanup(update)) this.#edit(update);
     });
     doc.on("destroy", () => this.#destroyed(doc));
     return doc;
@@ -344,6 +356,12 @@ export class LiveDocument implements DocumentHandle {
    */
   #isCleanup(update: Uint8Array): boolean {
     return this.#applying && this.#host.readOnly() && Y.decodeUpdate(update).structs.length === 0;
+  }
+
+  /** Whether a subdocument has content that nothing stores. Every provider listens for updates. */
+  #isStray(part: Y.Doc): boolean {
+    if (part.store.clients.size === 0 || part._observers.has("update") || part._observers.has("updateV2")) return false;
+    return !this.#host.holds(part.guid, this.#yjs.encodeStateAsUpdate(part));
   }
 
   #edit(update: Uint8Array): void {
@@ -393,6 +411,7 @@ export class LiveDocument implements DocumentHandle {
       this.#host.onListenerError(error, `a listener of document ${this.name}`);
     } finally {
       this.#applying = false;
+      this.#remote = undefined;
     }
     if (this.#isInTransaction) void this.#checkSilenced();
   }
@@ -470,7 +489,12 @@ export class LiveDocument implements DocumentHandle {
     this.#startOver();
     this.#applyRemote(this.#yjs.encodeStateAsUpdate(doc));
     // Yjs removes all listeners after the destroy event, so add this one afterwards.
-    queueMicrotask(() => this.#noticeEdits(doc));
+    const before = Y.snapshot(doc);
+    this.#destruction = Promise.resolve().then(() => {
+      this.#destruction = undefined;
+      if (!Y.equalSnapshots(before, Y.snapshot(doc))) this.#refusal ??= replacedError(this.name);
+      this.#noticeEdits(doc);
+    });
     this.#notify(new YarrowError("YARROW_UPDATE_INVALID", `the Y.Doc of document ${this.name} was destroyed`));
   }
 
@@ -520,6 +544,12 @@ export class LiveDocument implements DocumentHandle {
 
 function closedError(name: string): YarrowError {
   return new YarrowError("YARROW_PEER_CLOSED", `document ${name} is closed`);
+}
+
+function strayError(name: string, guid: string): YarrowError {
+  return new YarrowError("YARROW_CONFIG_INVALID", `document ${name}: the content of subdocument ${guid} is not saved`, {
+    hint: "Store it first, with `await peer.importUpdate(subdocument.guid, Y.encodeStateAsUpdate(subdocument))`.",
+  });
 }
 
 function replacedError(name: string): YarrowError {

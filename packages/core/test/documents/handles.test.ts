@@ -78,6 +78,45 @@ describe("document handles", () => {
     await handle.close();
   });
 
+  it("[HND100] reject an edit that follows the destruction of their Y.Doc in the same call", async () => {
+    const handle = await (await startPeer()).open("n");
+    const old = handle.doc;
+    old.destroy();
+    old.getText("body").insert(0, "lost");
+    await expect(handle.saved()).rejects.toThrow("replaced");
+  });
+
+  it("[HND101] save an edit whose origin is the handle, also in an observer of a remote edit", async () => {
+    const peer = await startPeer();
+    const [handle, other] = [await peer.open("n"), await peer.open("n")];
+    handle.doc.transact(() => append(handle, "own"), handle);
+    await handle.saved();
+    expect((await peer.show("n"))?.roots["body"]?.value).toBe("own");
+
+    const reply = new Y.Doc();
+    reply.getText("reply").insert(0, "applied");
+    handle.doc.getText("body").observe(() => Y.applyUpdate(handle.doc, Y.encodeStateAsUpdate(reply), handle));
+    append(other, "!");
+    await until(() => textOf(handle) === "own!");
+    await handle.saved();
+    expect((await peer.show("n"))?.roots["reply"]?.value).toBe("applied");
+  });
+
+  it("[HND102] are not saved while nothing stores a subdocument's content", async () => {
+    const peer = await startPeer();
+    const book = await peer.open("book");
+    const chapter = book.doc.getMap("chapters").set("one", new Y.Doc());
+    await book.saved();
+    chapter.getText("body").insert(0, "work");
+    await expect(book.saved()).rejects.toMatchObject({ code: "YARROW_CONFIG_INVALID" });
+    await peer.importUpdate(chapter.guid, Y.encodeStateAsUpdate(chapter));
+    await book.saved();
+    chapter.getText("body").delete(0, 1);
+    await expect(book.saved()).rejects.toThrow(chapter.guid);
+    chapter.on("update", () => {});
+    await book.saved();
+  });
+
   it("have a fresh random client id of 32 bits, which Yrs can read, in every Y.Doc", async () => {
     const peer = await startPeer();
     const handles = await Promise.all(Array.from({ length: 20 }, () => peer.open("n")));
