@@ -1,7 +1,11 @@
 /**
  * Sends a large request body in parts of a few seconds each. Every part has a current token and its own timeout, so the
  * body may take longer than a token lasts, and an attempt that fails is continued by the next one.
+ *
+ * Only the peer with the first part takes the others. A balancer may never lead there again, so the body then goes whole.
+ * Repeating each part until it finds its peer is the last resort, for a body that is too large for a proxy.
  */
+import { clientError } from "../base/store.ts";
 import { connectionFreed } from "../net/connection-reuse.ts";
 import { notFromPeer } from "../net/requester.ts";
 import type { Answer, Call, RequestError, Requester } from "../net/requester.ts";
@@ -19,19 +23,25 @@ interface Transfer {
   /** The peer's name for it. */
   upload: string | undefined;
   offset: number;
+  /** How often a part that has reached another peer is repeated. */
+  readonly repeatsMax: number;
 }
+
+/** Why a body must be sent whole. */
+type Obstacle = "rejected" | "misdirected";
 
 /** The peer has kept a part, and waits for the next. */
 const STATUS_PARTIAL = 202;
 /** The peer no longer has the earlier parts. */
 const STATUS_PARTS_LOST = 410;
+const STATUS_TOO_LARGE = 413;
 
 export class PartSender {
   readonly #requester: Requester;
   readonly #send: Send;
   #partBytes = BODY_PART_BYTES;
   #interrupted: Transfer | undefined;
-  /** The URL of a peer that takes no parts, as behind some proxies. */
+  /** The URL at which parts have met an obstacle. */
   #wholeOnly: string | undefined;
 
   /** `send` makes one request of `requester`. */
@@ -42,19 +52,8 @@ export class PartSender {
 
   /** Like {@link Requester.send}. */
   async send(path: string, call: Call): Promise<Answer> {
-    const { url } = this.#requester;
-    const { body } = call;
     try {
-      if (typeof body !== "string" || url === this.#wholeOnly) return await this.#send(path, call);
-      const isResumed = this.#interrupted?.url === url && this.#interrupted.text === body;
-      if (!isResumed && body.length <= this.#partBytes)
-        return await this.#send(path, { ...call, uploadMsMax: BODY_PART_MS_MAX });
-      const transfer = isResumed ? this.#interrupted! : { url, text: body, upload: undefined, offset: 0 };
-      this.#interrupted = undefined;
-      const answer = await this.#sendParts(path, call, transfer);
-      if (answer) return answer;
-      this.#wholeOnly = url;
-      return await this.#send(path, call);
+      return typeof call.body === "string" ? await this.#sendText(path, call, call.body) : await this.#send(path, call);
     } catch (failure) {
       const { isTimeout, reply } = failure as RequestError;
       // The line may have become slower, and the peer or its proxy may come back with other settings.
@@ -64,8 +63,30 @@ export class PartSender {
     }
   }
 
-  /** Resolves to undefined if the body must be sent whole. */
-  async #sendParts(path: string, call: Call, transfer: Transfer): Promise<Answer | undefined> {
+  async #sendText(path: string, call: Call, text: string): Promise<Answer> {
+    const { url } = this.#requester;
+    const begin = (repeatsMax: number): Transfer => ({ url, text, upload: undefined, offset: 0, repeatsMax });
+    const resumed = this.#interrupted?.url === url && this.#interrupted.text === text ? this.#interrupted : undefined;
+    if (!resumed && text.length <= this.#partBytes)
+      return this.#send(path, url === this.#wholeOnly ? call : { ...call, uploadMsMax: BODY_PART_MS_MAX });
+    const result =
+      resumed || url !== this.#wholeOnly ? await this.#sendParts(path, call, resumed ?? begin(0)) : undefined;
+    if (typeof result === "object") return result;
+    this.#wholeOnly = url;
+    try {
+      return await this.#send(path, call);
+    } catch (failure) {
+      if ((failure as RequestError).status !== STATUS_TOO_LARGE || result === "rejected") throw failure;
+      const answer = await this.#sendParts(path, call, begin(MISDIRECTED_MAX));
+      if (typeof answer === "object") return answer;
+      throw answer === "rejected"
+        ? failure
+        : clientError("unavailable", `${url}: the parts of a body reach different peers`);
+    }
+  }
+
+  async #sendParts(path: string, call: Call, transfer: Transfer): Promise<Answer | Obstacle> {
+    this.#interrupted = undefined;
     const bytes = new TextEncoder().encode(transfer.text);
     for (let misdirected = 0; ;) {
       try {
@@ -75,11 +96,13 @@ export class PartSender {
       } catch (failure) {
         const { status, reply } = failure as RequestError;
         const hasBegun = transfer.upload !== undefined;
-        const isMisdirected = hasBegun && status === STATUS_MISDIRECTED && !reply?.code;
-        if (isMisdirected && misdirected++ < MISDIRECTED_MAX) continue;
+        if (hasBegun && status === STATUS_MISDIRECTED && !reply?.code) {
+          if (misdirected++ < transfer.repeatsMax) continue;
+          return "misdirected";
+        }
         // The whole request gets the final answer of a peer or proxy that rejects a part.
-        if (status === 400 || status === 413 || (status === 403 && !reply)) return undefined;
-        if (hasBegun && !isMisdirected && status !== STATUS_PARTS_LOST) this.#interrupted = transfer;
+        if (status === 400 || status === STATUS_TOO_LARGE || (status === 403 && !reply)) return "rejected";
+        if (hasBegun && status !== STATUS_PARTS_LOST) this.#interrupted = transfer;
         throw failure;
       }
     }

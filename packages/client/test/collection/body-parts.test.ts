@@ -1,10 +1,18 @@
 /** Request bodies that travel in parts. */
+import { once } from "node:events";
+import { request } from "node:http";
+import { json } from "node:stream/consumers";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { BODY_PARTS_IDLE_MS } from "@yarrow/core/src/base/limits.ts";
 import { uploads } from "@yarrow/core/src/base/memory/upload-budget.ts";
 import { startPeer, until } from "@yarrow/core/test/peers.ts";
-import { BODY_PART_BYTES_MAX, BODY_PART_BYTES_MIN, PUSH_BYTES_MAX } from "../../src/wire/collection-limits.ts";
-import { authorize, base64, loadPumps, stateOf, stored } from "./collections.ts";
+import {
+  BODY_PART_BYTES,
+  BODY_PART_BYTES_MAX,
+  BODY_PART_BYTES_MIN,
+  PUSH_BYTES_MAX,
+} from "../../src/wire/collection-limits.ts";
+import { authorize, base64, intercept, loadPumps, put, shown, stateOf, stored } from "./collections.ts";
 
 const TEXT = "0123456789".repeat(BODY_PART_BYTES_MAX / 5);
 /** The text in Base64. */
@@ -55,11 +63,73 @@ describe("a device", () => {
     expect((sent - sizes[2]) / BODY_BYTES).toBeCloseTo(1, 2);
   });
 
-  it("[COL350] repeats a part that has reached another peer", async () => {
-    const [peer, other] = await Promise.all([startPeer({ authorize }), startPeer({ authorize })]);
-    const misdirect = (url) => url.replace(new URL(peer.url).port, new URL(other.url).port);
-    const { sizes, sent } = await save(peer, ({ url, number, send }) => send(number === 2 ? misdirect(url) : url));
-    expect((sent - sizes[1]) / BODY_BYTES).toBeCloseTo(1, 2);
+  it("[COL403] resumes a large write although the user patches another record after each failure", async () => {
+    const peer = await startPeer({ authorize });
+    const { pumps } = await loadPumps([peer]);
+    const text = TEXT.slice(0, 2 * BODY_PART_BYTES);
+    const offsets = [];
+    intercept(async (url, _body, send) => {
+      const parameters = new URL(url).searchParams;
+      if (!parameters.has("length")) return send();
+      offsets.push(Number(parameters.get("offset")));
+      if (offsets.length !== 2) return send();
+      await pumps.patch("pumps/2", { done: true });
+      throw new TypeError("fetch failed");
+    });
+    await pumps.patch("pumps/1", { text });
+    await pumps.saved();
+    expect(offsets.slice(0, 3)).toEqual([0, BODY_PART_BYTES_MIN, BODY_PART_BYTES_MIN]);
+    await expect.poll(() => stored(peer, "pumps/2")).toEqual({ done: true });
+  });
+
+  it.each([
+    ["a new record", undefined],
+    ["a small record", { note: "old" }],
+    ["a large record, whose text it replaces", { text: "x".repeat(TEXT.length), other: TEXT }],
+  ])("[COL404] does not get back the large write of %s", async (_, earlier) => {
+    const peer = await startPeer({ authorize });
+    if (earlier) await put(peer, "pumps/1", earlier);
+    const { pumps } = await loadPumps([peer]);
+    await until(() => pumps.state.records.length === (earlier ? 1 : 0));
+    const answered = [];
+    const { promise: written, resolve } = Promise.withResolvers();
+    onTestFinished(resolve);
+    intercept(async (url, _body, send) => {
+      // The list must get the record from the answer to its write.
+      if (url.includes("/changes?")) await written;
+      const response = await send();
+      if (url.includes("/documents?")) answered.push((await response.clone().text()).length);
+      return response;
+    });
+    await pumps.patch("pumps/1", { text: TEXT });
+    await pumps.saved();
+    expect(Math.max(...answered)).toBeLessThan(1_000);
+    expect(JSON.stringify(shown(pumps)[1]).length).toBe(JSON.stringify(await stored(peer, "pumps/1")).length);
+    expect(shown(pumps)[1].text === TEXT).toBe(true);
+  });
+
+  describe("behind a balancer", () => {
+    async function startBalanced() {
+      const [peer, other] = await Promise.all([startPeer({ authorize }), startPeer({ authorize })]);
+      return { peer, misdirect: (url) => url.replace(new URL(peer.url).port, new URL(other.url).port) };
+    }
+
+    it("[COL401] sends the body whole once a part has reached another peer", async () => {
+      const { peer, misdirect } = await startBalanced();
+      const { sizes } = await save(peer, ({ url, send }) => send(url.includes("upload=") ? misdirect(url) : url));
+      expect(sizes).toEqual([BODY_PART_BYTES_MIN, BODY_PART_BYTES, expect.closeTo(BODY_BYTES, -3)]);
+    });
+
+    it("[COL401] repeats such parts instead if the whole body is too large for the proxy", async () => {
+      const { peer, misdirect } = await startBalanced();
+      const { sizes } = await save(peer, ({ url, number, send }) => {
+        if (!url.includes("length=")) return new Response("<h1>Too large</h1>", { status: 413 });
+        return send(number === 2 || number === 5 ? misdirect(url) : url);
+      });
+      const [, , whole, ...parts] = sizes;
+      expect(whole).toBeCloseTo(BODY_BYTES, -3);
+      expect(parts.reduce((sum, size) => sum + size) - parts[1]).toBe(whole);
+    });
   });
 
   it("[COL350] starts again if the peer has lost the earlier parts", async () => {
@@ -116,6 +186,22 @@ describe("a peer", () => {
     const { peer, finish } = await start({ authorize: ending });
     expect([await finish("ben"), await finish(""), await finish("ending")]).toEqual([410, 401, 401]);
     expect(await stored(peer, "pumps/1")).toBeUndefined();
+    expect(await finish()).toBe(200);
+  });
+
+  it("[COL402] calls a token expired that ends during a part, even if the hook gives no reason", async () => {
+    const ends = vi.fn<() => object | undefined>();
+    ends.mockImplementationOnce(() => ({ user: "ann", access: "write", until: Date.now() + 500 }));
+    const { peer, upload, finish } = await start({
+      authorize: (asked) => (asked.token === "ending" ? ends() : authorize(asked)),
+    });
+    const params = new URLSearchParams({ prefix: "pumps/", length: body.length, upload, offset: 10 });
+    const headers = { "content-type": "application/json", authorization: "Bearer ending" };
+    const part = request(`${peer.url.replace("ws", "http")}/documents?${params}`, { method: "POST", headers });
+    onTestFinished(() => void part.destroy());
+    part.write(body.slice(10, 20));
+    const [response] = await once(part, "response");
+    expect([response.statusCode, await json(response)]).toMatchObject([401, { expired: true }]);
     expect(await finish()).toBe(200);
   });
 

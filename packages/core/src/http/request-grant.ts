@@ -76,8 +76,14 @@ export class RequestGrant implements GrantHolder, GrantWatch {
     return this.#refusal;
   }
 
+  /** A hook need not say why it refuses a token. If its grant for this request has just run out, a new token may help. */
+  #asExpiry(refused: Refused): Refused {
+    const hasRunOut = this.#until > 0 && this.#until <= Date.now();
+    return hasRunOut && refused.because === "denied" ? { ...refused, because: "expired" } : refused;
+  }
+
   #refusalToRead(answer: Grant | Refused): HttpError | undefined {
-    if (!answer.granted) return errorFor(answer, this.#source);
+    if (!answer.granted) return errorFor(this.#asExpiry(answer), this.#source);
     if (answer.user !== this.#user)
       return new HttpError(401, "the credential now belongs to a different user", INVALID_TOKEN);
     return this.#demand.history === true && answer.history === false ? refuseHistory() : undefined;

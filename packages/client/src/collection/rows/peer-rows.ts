@@ -26,7 +26,7 @@ export function acceptRecords(
   rows: Rows,
   prefix: string,
   { records, cluster, follower }: Pick<PullLine, "records" | "cluster" | "follower">,
-  described: ReadonlyMap<string, Row | undefined> | undefined,
+  described: ReadonlyMap<string, Pick<Row, "state"> | undefined> | undefined,
   now: number,
 ): string[] {
   rows.scopes.setCluster(prefix, cluster);
