@@ -32,7 +32,10 @@ export const COMMON_LIMITS: Readonly<Record<string, readonly (readonly [what: st
   "File limits": [
     ["Size of a [file](../guides/files.md)", "{FILE_BYTES_MAX}"],
     ["Files per document", "{FILES_MAX}, of {FILES_BYTES_MAX} in total"],
-    ["Unsaved content that merges have hidden, per document on a device", "{HIDDEN_BYTES_MAX}; more is lost"],
+    [
+      "Unsaved content that merges have hidden, per document on a device",
+      "{HIDDEN_BYTES_MAX}; more stays in the outbox",
+    ],
     ["Files on a device that wait for a peer", "{UPLOADS_MAX}"],
     ["Pause in a resumable upload", "{RESUMABLE_IDLE_MS}"],
     ["Characters in a file's id, name and media type", "{FILE_ID_MAX}, {FILENAME_MAX} and {FILE_TYPE_MAX}"],

@@ -1,5 +1,5 @@
 /** `@yarrow/client/outbox`: lists and sends everything on the device that no peer has yet. */
-import type { Client, ClientError } from "./base/api.ts";
+import type { Client, ClientDocument, ClientError } from "./base/api.ts";
 import { clientClosed, clientError } from "./base/store.ts";
 import type { ClientInternals } from "./document/internals.ts";
 import type { Outbox, OutboxItem } from "./outbox/api.ts";
@@ -13,20 +13,26 @@ export function outbox(client: Client): Outbox {
   const internals = client as ClientInternals;
   const shared = sharedOutboxOf(internals);
   const closed = new AbortController();
+  let hasOutlivedClient = false;
   const close = (): void => {
     if (closed.signal.aborted) return;
     closed.abort();
     stopWatching();
     if (!--shared.users) shared.close();
   };
-  const stopWatching = internals.on("closed", close);
+  const stopWatching = internals.on("closed", () => {
+    close();
+    hasOutlivedClient = true;
+    internals.on("stranded", (document: ClientDocument) => listStranded(shared, document));
+  });
   shared.users++;
   return {
     get state() {
       return shared.state;
     },
     getState: shared.getState,
-    subscribe: (listener) => shared.subscribe((state) => closed.signal.aborted || listener(state)),
+    subscribe: (listener) =>
+      shared.subscribe((state) => (closed.signal.aborted && !hasOutlivedClient) || listener(state)),
     saved: () => untilSaved(shared, closed.signal),
     discard: async (item) => {
       if (closed.signal.aborted) throw outboxClosed();
@@ -67,6 +73,13 @@ function sharedOutboxOf(client: ClientInternals): SharedOutbox {
   const latest = client.shared<{ shared?: SharedOutbox }>("outbox", () => ({}));
   if (!latest.shared || latest.shared.isClosed) latest.shared = new SharedOutbox(client);
   return latest.shared;
+}
+
+/** An editor may stay on the screen after a logout in another tab. Its typing is the only change of a closed outbox. */
+function listStranded(shared: SharedOutbox, { name, state: { error } }: ClientDocument): void {
+  const { items } = shared.state;
+  if (items.some((item) => item.kind === "document" && item.name === name)) return;
+  shared.set({ saved: false, items: [...items, { kind: "document", name, error }] });
 }
 
 /** It ends with a read of storage, because another tab's message about new work may still be on its way. */

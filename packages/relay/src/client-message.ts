@@ -9,6 +9,7 @@
 import { YarrowError } from "@yarrow/protocol";
 import { messageYjsSyncStep1, messageYjsSyncStep2, messageYjsUpdate } from "y-protocols/sync";
 import { FrameReader, invalidFrame } from "./frame-reader.ts";
+import { namedIncarnation } from "./named-incarnation.ts";
 import { declaredClients } from "./own-clients.ts";
 import { decodePresence } from "./presence-decode.ts";
 import type { DecodedState, IsEcho, KnowsState } from "./presence-decode.ts";
@@ -36,6 +37,7 @@ export type ClientMessage =
   | { readonly type: "awareness"; readonly states: readonly DecodedState[] }
   | { readonly type: "query-awareness" }
   | { readonly type: "synced-before" }
+  | { readonly type: "reads-incarnation" }
   | { readonly type: "own-clients"; readonly clients: readonly number[] }
   | { readonly type: "settles-invisible" }
   | { readonly type: "reads-refusals" };
@@ -49,6 +51,7 @@ export function decodeClientFrame(
 ): ClientMessage[] {
   const clients = declaredClients(bytes);
   if (clients !== undefined) return [{ type: "own-clients", clients }];
+  if (namedIncarnation(bytes) !== undefined) return [{ type: "reads-incarnation" }];
   const reader = new FrameReader(bytes);
   const messages: ClientMessage[] = [];
   while (reader.remaining > 0) {

@@ -1,5 +1,6 @@
 export { decodeText, FrameReader } from "./frame-reader.ts";
 export { awarenessMessage, awarenessOf, stateVectorMessage } from "./in-process-message.ts";
+export { namedIncarnation } from "./named-incarnation.ts";
 export { declaredClients } from "./own-clients.ts";
 export { Relay } from "./relay.ts";
 export type { RelayCounts, RelayOptions } from "./relay.ts";

@@ -1,5 +1,5 @@
 /** Encoders for the messages that the relay sends to clients. Each returns one complete WebSocket frame. */
-import type { PresenceState } from "@yarrow/protocol";
+import type { Incarnation, PresenceState } from "@yarrow/protocol";
 import * as encoding from "lib0/encoding";
 import { encodeUtf8 } from "lib0/string";
 import { writePermissionDenied } from "y-protocols/auth";
@@ -11,6 +11,7 @@ import {
   MESSAGE_REFUSAL,
   MESSAGE_SYNC,
 } from "./client-message.ts";
+import { MESSAGE_INCARNATION } from "./named-incarnation.ts";
 import { buildBinaryFrame } from "./websocket-frame.ts";
 
 export const MESSAGE_STATELESS = 5;
@@ -55,6 +56,11 @@ export function deniedFrame(reason: string): Uint8Array {
 /** Tells Yarrow's client why its whole state is refused or, without a reason, that it is accepted. */
 export function refusalFrame(reason = ""): Uint8Array {
   return textFrame(MESSAGE_REFUSAL, reason);
+}
+
+/** Tells Yarrow's client to which incarnation the following content belongs. */
+export function incarnationFrame(incarnation: Incarnation): Uint8Array {
+  return buildBinaryFrame(varUints(MESSAGE_INCARNATION, incarnation), new Uint8Array());
 }
 
 /** An auth message of subtype 1, which says that the client may write. y-websocket ignores it. */

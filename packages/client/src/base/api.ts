@@ -116,7 +116,7 @@ export interface DocumentState {
   readonly saved: boolean;
   /** The number of other peers that `saved({ copies })` has confirmed since the last local edit. */
   readonly copies: number;
-  /** Whether the user may only read the document. */
+  /** Whether edits cannot be saved: the user may only read the document, or it is `deleted` or `closed`. */
   readonly readOnly: boolean;
   /** The number of open conflicts that the user may see, as last reported by a peer. */
   readonly conflicts: number;

@@ -12,6 +12,11 @@ export function assertRuntime(): void {
 export class Emitter {
   readonly #target = new EventTarget();
 
+  /** Keeps Vue from wrapping the object in a proxy, through which private fields cannot be read. */
+  get __v_skip(): boolean {
+    return true;
+  }
+
   on(event: string, listener: (detail: never) => void): () => void {
     const handle = (fired: Event): void => listener((fired as CustomEvent).detail as never);
     this.#target.addEventListener(event, handle);

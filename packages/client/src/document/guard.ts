@@ -47,14 +47,9 @@ export function listen(doc: Y.Doc, event: DocEvent, listener: Listener): void {
   if (isKnown(doc)) doc._observers.set(event, new Set([listener, ...doc._observers.get(event)!]));
 }
 
-/** In a microtask or a timer, where no transaction can be running, this means that the Y.Doc is silent. */
+/** In a timer, where no transaction can be running, this means that the Y.Doc is silent. */
 export function isInTransaction(doc: Y.Doc): boolean {
   return doc._transactionCleanups?.length > 0;
-}
-
-/** The transactions of a silent Y.Doc that no observer has seen, in their order. */
-export function unreportedTransactions(doc: Y.Doc): Y.Transaction[] {
-  return doc._transactionCleanups.filter(({ afterState }) => !afterState.size);
 }
 
 function isKnown(doc: Y.Doc): boolean {

@@ -23,8 +23,10 @@ export interface ClientInternals extends Omit<Required<Client>, "on">, Emitter {
   readonly storage: UserStorage | undefined;
   readonly forgotten: Forgotten;
   readonly isClosed: boolean;
-  /** By id, the content of this client's silent Y.Docs. The event `unmerged` follows each change. */
+  /** By id, the content that this client cannot send. The event `unmerged` follows each change. */
   readonly unmerged: Map<string, Unmerged>;
+  /** The documents that were edited after their end. The event `stranded` has the document of each such edit. */
+  readonly stranded: Set<OpenDocument>;
   /** Calls `opened` with each document, now and until the returned function is called. Errors: closed. */
   watch(opened: (document: OpenDocument) => void): () => void;
   /** The document that `open` would share. */

@@ -18,6 +18,7 @@ interface Owner extends Store<DocumentState> {
   readonly hasStarted: boolean;
   readonly hasEnded: boolean;
   readonly isSilent: boolean;
+  readonly mayBeSilent: boolean;
 }
 
 export async function waitUntilSaved(document: Owner, { copies = 0, timeoutMs }: SavedOptions): Promise<void> {
@@ -30,6 +31,19 @@ export async function waitUntilSaved(document: Owner, { copies = 0, timeoutMs }:
   const sent = await Promise.all(documents.map((one) => requestCopies(one, copies, timeoutMs, signal)));
   if (documents.every((one, index) => one.acknowledgements.queued === sent[index]))
     for (const one of documents) one.set({ copies: Math.max(copies, one.state.copies) });
+}
+
+/** Resolves when the offline copy has loaded or failed, or the document has ended. */
+export function untilLoaded(document: Owner): Promise<void> {
+  return new Promise((resolve) => {
+    const check = (): void => {
+      if (document.state.storage === "loading" && !document.hasEnded) return;
+      unsubscribe();
+      resolve();
+    };
+    const unsubscribe = document.subscribe(check);
+    check();
+  });
 }
 
 /** The open subdocuments at any depth. */
@@ -80,6 +94,7 @@ function until(document: Owner, condition: () => boolean, signal: AbortSignal | 
       const { connection, readOnly, error } = document.state;
       // An earlier refusal does not count, because the edits since then may be the correction.
       const isRefused = connection === "refused" || (queued && document.exchange.refused >= queued);
+      if (document.mayBeSilent && !document.isSilent) return;
       if (connection !== "deleted" && !document.isSilent && condition()) resolve();
       else if (document.hasEnded || isRefused) reject(error!);
       else if (readOnly && connection === "connected") reject(stateError("read-only"));

@@ -8,6 +8,7 @@ import type { OutboxItem, UnsentSource } from "../base/unsent.ts";
 import type { OpenDocument } from "../document/document.ts";
 import type { ClientInternals } from "../document/internals.ts";
 import { inspectCopies, seemsSaved, unsettledCopies } from "../document/offline-copy.ts";
+import { untilLoaded } from "../document/saved.ts";
 import type { TabMessage, TabNews } from "../document/tabs.ts";
 import { copiesAmong } from "../storage/user-storage.ts";
 import type { UserStorage } from "../storage/user-storage.ts";
@@ -49,8 +50,10 @@ export class UnsentDocuments implements UnsentSource {
     this.#listeners = [
       client.on("unmerged", changed),
       client.watch((document) => this.#follow(document)),
+      client.on("stranded", (document: OpenDocument) => this.#documents.has(document) || this.#follow(document)),
       client.on("elsewhere", ([name, news, id]: [string, TabNews, string?]) => this.#receive(name, news, id)),
     ];
+    for (const document of client.stranded) this.#follow(document);
   }
 
   items(): OutboxItem[] {
@@ -81,6 +84,12 @@ export class UnsentDocuments implements UnsentSource {
     const isDeleted = error?.code === "deleted";
     const meant = named.filter(([, item]) => (item.error?.code === "deleted") === isDeleted);
     for (const [document] of meant.length || isDeleted ? meant : named) {
+      // The offline copy lacks the edits of a closed document, and may be in use.
+      if (this.#client.stranded.delete(document) && document.state.connection === "closed") {
+        this.#documents.get(document)!();
+        this.#changed();
+        continue;
+      }
       const tabs = storage?.openChannel<TabMessage>(storage.namespace);
       tabs?.post([name, { isDiscarded: true }, document.id]);
       tabs?.close();
@@ -139,7 +148,10 @@ export class UnsentDocuments implements UnsentSource {
       this.#unsent.delete(document);
     });
     // The copy of a deleted document is offered again whenever its name is opened.
-    if (document.isDisplaced) this.#forgetEnded(({ id }) => id === document.id);
+    if (document.isDisplaced)
+      this.#forgetEnded((ended) => ended.id === document.id && !this.#client.stranded.has(ended));
+    // A Y.Doc that is opened again brings its edits along.
+    this.#forgetEnded(({ doc }) => doc === document.doc);
     this.#check(document);
   }
 
@@ -147,11 +159,14 @@ export class UnsentDocuments implements UnsentSource {
     const { name, hasEnded, hasEdits, isDisplaced, isSilent, state } = document;
     const isStray = !hasEnded && hasStrayEdits(document);
     // A silent document has left its earlier edits to a successor, and its later ones are listed as unmerged.
-    const isUnsent = (hasEdits && !isSilent) || isStray || (isDisplaced && !hasEnded && state.storage !== "ready");
+    const isUnsent =
+      (hasEdits && !isSilent) ||
+      isStray ||
+      this.#client.stranded.has(document) ||
+      (isDisplaced && !hasEnded && state.storage !== "ready");
     const earlier = this.#unsent.get(document);
     if (!isUnsent) {
       if (hasEnded) this.#documents.get(document)?.();
-      if (isClosedByDestroy(document) && !document.isDiscarded) this.#followAtNextEdit(document);
       this.#unsent.delete(document);
       // Releasing the copy may bring edits of another tab to light.
       if (state.connection === "deleted" && this.#client.offline) void this.#read(name);
@@ -162,15 +177,6 @@ export class UnsentDocuments implements UnsentSource {
     if (earlier?.name === name && earlier.error === error) return;
     this.#unsent.set(document, itemOf(name, error));
     this.#changed();
-  }
-
-  /** It does not hold the document, which is usually never edited again. */
-  #followAtNextEdit(document: OpenDocument): void {
-    const stop = document.on("update", () => {
-      if (!document.hasEdits || document.isSilent) return;
-      stop();
-      if (!this.#isClosed) this.#follow(document);
-    });
   }
 
   #refusalOf({ hasEnded, isRefused, state: { connection, readOnly, error } }: OpenDocument): ClientError | undefined {
@@ -217,7 +223,7 @@ export class UnsentDocuments implements UnsentSource {
     const { unsaved, stamp } = await inspectCopies(client.storage!, name, this.#stamps.get(name));
     this.#stamps.set(name, unsaved.length ? undefined : stamp);
     // Another tab has handed these over.
-    const wasStored = (ended: OpenDocument): boolean => ended.state.storage === "ready" && !isClosedByDestroy(ended);
+    const wasStored = (ended: OpenDocument): boolean => ended.state.storage === "ready" && !client.stranded.has(ended);
     this.#forgetEnded((ended) => ended.name === name && wasStored(ended) && !unsaved.includes(ended.id));
     const unopened = unsaved.filter((id) => ![...this.#documents.keys()].some((document) => document.id === id));
     if (this.#isClosed || !unopened.length) return;
@@ -241,23 +247,10 @@ async function storedNames({ storage }: ClientInternals): Promise<string[]> {
 
 /** Closes a document once its offline copy is loaded. It stays connected while it has edits to send. */
 export async function releaseWhenLoaded(document: OpenDocument): Promise<void> {
-  await new Promise<void>((resolve) => {
-    const check = (): void => {
-      if (document.state.storage === "loading" && !document.hasEnded) return;
-      unsubscribe();
-      resolve();
-    };
-    const unsubscribe = document.subscribe(check);
-    check();
-  });
+  await untilLoaded(document);
   document.close();
   // End it now instead of at its next tick, before it connects.
   if (document.users === 0 && document.state.saved) document.end();
-}
-
-/** Destroying the application's own Y.Doc closes it for all holders, and the others may go on editing it. */
-function isClosedByDestroy({ isDestroyed, state }: OpenDocument): boolean {
-  return !!isDestroyed && state.connection === "closed";
 }
 
 function itemOf(name: string, error: ClientError | undefined): OutboxItem {

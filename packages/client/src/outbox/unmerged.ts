@@ -1,6 +1,6 @@
-/** The edits of silent Y.Docs, which `document/unmerged.ts` has kept. Nothing sends them, so only a discard removes one. */
+/** The content that `document/unmerged.ts` has kept. Nothing sends it, so only a discard removes an item. */
 import { equalFlat } from "lib0/array";
-import { silenceError, storageFailed } from "../base/store.ts";
+import { clientError, silenceError, storageFailed } from "../base/store.ts";
 import type { OutboxItem } from "../base/unsent.ts";
 import type { ClientInternals } from "../document/internals.ts";
 import { UNMERGED_SCHEMA, unmergedDatabase } from "../document/unmerged.ts";
@@ -22,9 +22,7 @@ export class UnmergedEdits {
 
   items(): OutboxItem[] {
     return [...new Map([...this.#stored, ...this.#client.unmerged])].map(([id, unmerged]) => {
-      const { name, update } = unmerged;
-      if (!this.#items.has(unmerged))
-        this.#items.set(unmerged, { kind: "document", name, id, value: update, error: silenceError(name) });
+      if (!this.#items.has(unmerged)) this.#items.set(unmerged, itemOf(id, unmerged));
       return this.#items.get(unmerged)!;
     });
   }
@@ -63,4 +61,14 @@ export class UnmergedEdits {
     const entries = await storage.visit(unmergedDatabase(storage), UNMERGED_SCHEMA, read, ({ length }) => !length);
     this.#stored = new Map(entries);
   }
+}
+
+function itemOf(id: string, { name, update, isTooLarge }: Unmerged): OutboxItem {
+  const error = isTooLarge
+    ? clientError(
+        "too-large",
+        `a merge has hidden edits of ${name} that are too large to send: copy them from the item`,
+      )
+    : silenceError(name);
+  return { kind: "document", name, id, value: update, error };
 }

@@ -1,4 +1,4 @@
-/** The user deletes a record that no peer has had, and whose document has taken its patches. */
+/** The user deletes a record that no peer has had, and which is also open as a document. */
 import { describe, expect, it } from "vitest";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 import { startPeer, until } from "@yarrow/core/test/peers.ts";
@@ -20,7 +20,8 @@ async function startRefusedDraft(backend) {
   const pump = client.open(NAME);
   await until(() => pump.state.connection === "connected");
   await pumps.patch(NAME, { price: 500 });
-  await until(() => !!pumps.state.records[0].refused);
+  pump.doc.getMap("data").set("price", 600);
+  await until(() => !!pumps.state.records[0].refused && pump.isRefused);
   /** The rule allows the record by the time of the next page. */
   const storedAfterRestart = async () => {
     limit.price = 1_000;
@@ -58,9 +59,8 @@ describe.each(BACKENDS.slice(0, 2))("on %s", (_, backend) => {
     expect(pump.hasEdits).toBe(false);
   });
 
-  it("[COL90] what was typed after the deletion stays in the outbox", async () => {
-    const { client, pumps, pump } = await startRefusedDraft(backend);
-    await until(() => pump.isRefused);
+  it("[COL90] a keystroke after the deletion is listed in the outbox, and brings nothing back", async () => {
+    const { client, pumps, pump, storedAfterRestart } = await startRefusedDraft(backend);
     const unsent = outbox(client);
     const deleted = pumps.delete(NAME);
     pump.doc.getText("body").insert(0, "typed later");
@@ -69,6 +69,8 @@ describe.each(BACKENDS.slice(0, 2))("on %s", (_, backend) => {
     await expect
       .poll(() => unsent.state.items)
       .toMatchObject([{ kind: "document", name: NAME, error: { code: "deleted" } }]);
+    client.close();
+    expect(await storedAfterRestart()).toBeUndefined();
   });
 });
 
@@ -87,21 +89,18 @@ describe.each(BACKENDS.slice(0, 2))("on %s, a deletion", (_, backend) => {
   });
 
   it.each(["is open", "is closed"])(
-    "[COL90] it ends a draft that only the document of another tab has taken, if that tab %s",
+    "[COL90] it ends a draft that only the document of another tab has, if that tab %s",
     async (other) => {
       const { peer, options, client, storedAfterRestart } = await startRefusedDraft(backend);
       const name = "pumps/2";
-      // Outside a selection, the first patch waits for the peer's record, and then reaches only other tabs' documents.
-      const own = await loadPumps([peer], { ...options, where: { price: 500 } });
-      const [form, ownForm] = [client.open(name), own.client.open(name)];
-      await until(() => [form, ownForm].every(({ state }) => state.connection === "connected"));
-      await own.pumps.patch(name, { price: 500 });
-      await until(() => own.pumps.state.records[1]?.refused && form.doc.getMap("data").has("price"));
-      expect(ownForm.doc.getMap("data").size).toBe(0);
+      const { pumps } = await loadPumps([peer], options);
+      const form = client.open(name);
+      form.doc.getMap("data").set("price", 500);
+      await until(() => form.isRefused);
       if (other === "is closed") client.close();
-      await own.pumps.delete(name);
-      await until(() => ownForm.state.connection === "deleted" && form.hasEnded);
-      await ownForm.released;
+      await pumps.delete(name);
+      await until(() => form.hasEnded);
+      await form.released;
       await storedAfterRestart();
       expect(await stored(peer, name)).toBeUndefined();
     },
@@ -116,6 +115,7 @@ it("[COL90] a draft whose name has ended meanwhile does not come back from its d
   await until(() => pump.state.storage === "ready");
   pump.provider.disconnect();
   await pumps.patch(NAME, { draft: true });
+  pump.doc.getText("body").insert(0, "typed");
   await pumps.delete(NAME);
   await put(peer, NAME, { earlier: true });
   await peer.delete(NAME);

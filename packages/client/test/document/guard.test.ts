@@ -170,6 +170,23 @@ describe("a destroyed Y.Doc", () => {
     expect(await storedText(peer)).toBe("ab");
   });
 
+  it("[WEB312] keeps its name unsaved when that is opened again, until a peer has its edits", async () => {
+    const peer = await startPeer();
+    const wire = await Wire.to(peer);
+    const client = startClient({ peers: [wire.url] });
+    const first = client.open("note");
+    await until(() => first.state.connection === "connected");
+    wire.cut();
+    type(first, "a");
+    first.doc.destroy();
+    first.close();
+    const again = client.open("note");
+    expect(again.state.saved).toBe(false);
+    wire.mode = "up";
+    await again.saved();
+    expect(await storedText(peer)).toBe("a");
+  });
+
   it("[WEB312] of the application ends with an error, which the outbox lists after a further edit", async () => {
     const peer = await startPeer();
     const client = startClient({ peers: [peer.url], offline: randomUUID() });
@@ -186,7 +203,134 @@ describe("a destroyed Y.Doc", () => {
   });
 });
 
+describe("a document that has ended", () => {
+  const ENDS = [
+    ["it was closed", ({ note }) => note.close()],
+    ["it was deleted", ({ peer }) => peer.delete("note")],
+    ["it was erased", ({ peer }) => peer.erase("note")],
+  ];
+
+  async function startSaved() {
+    const peer = await startPeer();
+    const options = { peers: [peer.url], offline: randomUUID() };
+    const client = startClient(options);
+    const [note, box] = [client.open("note"), outbox(client)];
+    type(note, "saved");
+    await box.saved();
+    return { peer, options, client, note, box };
+  }
+
+  it.each(ENDS)(
+    "[WEB362] is read-only because %s, and a later edit is unsaved until it is discarded",
+    async (_, end) => {
+      const device = await startSaved();
+      const { client, note, box } = device;
+      await end(device);
+      await until(() => note.state.readOnly);
+      await box.saved();
+      type(note, ", later");
+      expect({ note: note.state.saved, box: box.state.saved }).toEqual({ note: false, box: false });
+      await expect(note.saved()).rejects.toBe(note.state.error);
+      box.close();
+      const next = outbox(client);
+      await expect(next.saved()).rejects.toBe(note.state.error);
+      await next.discard(next.state.items[0]);
+      await next.saved();
+    },
+  );
+
+  it("[WEB362] makes the outbox unsaved with an edit after a logout in another tab", async () => {
+    const { options, note, box } = await startSaved();
+    await startClient(options).logout();
+    await until(() => note.state.readOnly);
+    const listener = vi.fn<() => void>();
+    box.subscribe(listener);
+    type(note, ", later");
+    expect(listener).toHaveBeenCalledExactlyOnceWith(box.state);
+    expect(box.state).toMatchObject({ saved: false, items: [{ name: "note", error: { code: "closed" } }] });
+  });
+
+  it("[WEB362] has its later edits saved if its Y.Doc is opened again", async () => {
+    const { peer, client, note, box } = await startSaved();
+    note.close();
+    await until(() => note.state.readOnly);
+    type(note, ", later");
+    client.open("note", { doc: note.doc });
+    await expect.poll(() => box.state.saved).toBe(true);
+    expect(await storedText(peer)).toBe("saved, later");
+  });
+
+  it("[WEB362] leaves another tab's document open if its later edit is discarded", async () => {
+    const { peer, options, note, box } = await startSaved();
+    const other = await openConnected(options);
+    note.close();
+    await until(() => note.state.readOnly);
+    type(note, ", later");
+    await box.discard(box.state.items[0]);
+    await box.saved();
+    type(other, ".");
+    await other.saved();
+    expect(await storedText(peer)).toBe("saved.");
+  });
+
+  it.each([
+    ["in the same call", () => undefined],
+    ["later", (note) => note.saved()],
+  ])("[WEB362] notices an edit that follows `destroy()` %s", async (_, pause) => {
+    const { note, box } = await startSaved();
+    note.close();
+    await until(() => note.state.readOnly);
+    note.doc.destroy();
+    const paused = pause(note);
+    if (paused) await paused;
+    type(note, ", later");
+    await expect(note.saved()).rejects.toMatchObject({ code: "closed" });
+    expect(box.state.saved).toBe(false);
+  });
+});
+
 describe("a silent Y.Doc", () => {
+  const cycle = {};
+  cycle.parent = cycle;
+
+  it.each([
+    ["a cycle", ({ doc }) => doc.getArray("shapes").push([cycle])],
+    ["a BigInt in a format", (note) => textOf(note).format(0, 2, { comment: 7n })],
+  ])("[WEB363] that cannot encode %s has its earlier edits sent, and its later ones listed", async (_, mistake) => {
+    const peer = await startPeer();
+    const wire = await Wire.to(peer);
+    wire.cut();
+    const options = { peers: [wire.url], offline: randomUUID() };
+    const client = startClient(options);
+    const note = client.open("note");
+    await until(() => note.state.storage === "ready");
+    type(note, "earlier");
+    note.doc.getArray("shapes").push(["circle"]);
+    expect(() => mistake(note)).toThrow(/call stack|BigInt/);
+    type(note, ", later");
+    await expect(note.saved()).rejects.toThrow(/stopped reporting edits/);
+    await expect.poll(() => storedTexts(client)).toEqual(["earlier, later"]);
+    client.close();
+    wire.mode = "up";
+    const box = outbox(startClient(options));
+    await expect.poll(() => box.state.items.map((item) => item.id && textIn(item))).toEqual(["earlier, later"]);
+    await expect.poll(() => storedText(peer)).toBe("earlier");
+    expect((await peer.show("note")).roots["shapes"].value).toEqual(["circle"]);
+  });
+
+  it("[WEB364] is called saved by nothing before the timer has found it", async () => {
+    const peer = await startPeer();
+    const client = startClient({ peers: [peer.url] });
+    const [note, box] = [client.open("note"), outbox(client)];
+    await until(() => note.state.connection === "connected" && box.state.saved);
+    silence(note);
+    type(note, "later");
+    await Promise.resolve();
+    expect({ note: note.state.saved, box: box.state.saved }).toEqual({ note: false, box: false });
+    expect(note.state.connection).toBe("connected");
+    expect(textIn({ value: note.hidden.encode() })).toBe("");
+  });
+
   it.each([
     ["a gcFilter", silence],
     [

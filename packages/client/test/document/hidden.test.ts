@@ -10,6 +10,7 @@ import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { DOCUMENT_BYTES_MAX } from "@yarrow/protocol/src/limits.ts";
 import { CHECKED_BYTES_MAX } from "@yarrow/replica/src/rules/limits.ts";
 import { HiddenContent } from "../../src/document/hidden.ts";
+import { outbox } from "../../src/outbox.ts";
 import { COMPACT_ROWS, HIDDEN_BYTES_MAX } from "../../src/wire/limits.ts";
 import { Wire, startClient } from "../clients.ts";
 import { BACKENDS } from "../storage/backends.ts";
@@ -167,11 +168,12 @@ const SIZE_LIMITS = [
 ];
 
 it.each(SIZE_LIMITS)(
-  "[WEB151] hidden content is dropped if a peer refuses it at %s",
+  "[WEB151] hidden content stays in the outbox if a peer refuses it at %s",
   LONG,
   async (_, options, bytes) => {
     const { peer, wire, hide } = await startDevice(undefined, options);
-    const note = startClient({ peers: [wire.url] }).open("a");
+    const client = startClient({ peers: [wire.url] });
+    const note = client.open("a");
     await hide(note, (doc) => {
       const [budget, roof] = doc.getXmlFragment("default").toArray();
       roof.setAttribute("photo", "x".repeat(bytes * 0.9));
@@ -183,8 +185,31 @@ it.each(SIZE_LIMITS)(
     await note.saved();
     expect(Buffer.from((await peer.show("a")).update).includes("Visible. ")).toBe(true);
     expect(await peer.conflicts()).toEqual([]);
+    const box = outbox(client);
+    await expect(box.saved()).rejects.toMatchObject({ code: "too-large" });
+    expect(box.state.items[0].value.length).toBeGreaterThan(bytes);
   },
 );
+
+it("[WEB151] hidden content that is too large is listed after a reload too, until it is discarded", async () => {
+  const refusals = [];
+  const { wire, openTab, hide } = await startDevice(undefined, { validate: { a: () => refusals.pop() } });
+  const { client, note } = await openTab();
+  await hide(note, typing(" It leaks."));
+  refusals.push(...Array(2).fill("a document under a rule can have at most 4194304 bytes"));
+  note.doc.getMap("data").set("count", 1);
+  wire.mode = "up";
+  note.reconnect();
+  await note.saved();
+  client.close();
+  const box = outbox((await openTab()).client);
+  await expect(box.saved()).rejects.toMatchObject({ code: "too-large" });
+  const doc = new Y.Doc({ gc: false });
+  Y.applyUpdate(doc, box.state.items[0].value);
+  expect(hasText({ doc }, "It leaks")).toBe(true);
+  await box.discard(box.state.items[0]);
+  await box.saved();
+});
 
 it.each([
   ["a document under a rule can have at most 4194304 bytes", []],
@@ -211,14 +236,15 @@ it.each([
 function unsavedDoc(clientID) {
   const doc = Object.assign(new Y.Doc(), { clientID });
   const hidden = new HiddenContent(doc);
-  doc.on("beforeObserverCalls", (transaction) => hidden.note(transaction, true));
+  const dropped = [];
+  doc.on("beforeObserverCalls", (transaction) => dropped.push(...[hidden.note(transaction, true) ?? []].flat()));
   const merge = (...updates) =>
     hidden.merge(updates, () => doc.transact(() => updates.forEach((update) => Y.applyUpdate(doc, update))));
-  return { doc, hidden, merge };
+  return { doc, hidden, merge, dropped };
 }
 
-it("[WEB151] a merge keeps nothing beyond the limit", () => {
-  const { doc, hidden, merge } = unsavedDoc(1);
+it("[WEB151] a merge hands back what it hides beyond the limit", () => {
+  const { doc, hidden, merge, dropped } = unsavedDoc(1);
   const values = { small: "first value", large: new Uint8Array(HIDDEN_BYTES_MAX) };
   for (const [index, [key, value]] of Object.entries(values).entries()) {
     doc.getMap().set(key, value);
@@ -228,6 +254,7 @@ it("[WEB151] a merge keeps nothing beyond the limit", () => {
   }
   expect(hidden.encode().length).toBeLessThan(1_000);
   expect(Buffer.from(hidden.encode()).includes("first value")).toBe(true);
+  expect(dropped.map(({ update }) => update.length > HIDDEN_BYTES_MAX)).toEqual([true]);
 });
 
 it.each(seeds(10))("[WEB150] random merges keep every word that no user has removed, with seed %i", (seed) => {

@@ -52,6 +52,8 @@ export interface StaleSession {
   readonly isReader: boolean;
   /** The session has `client=yarrow` in its URL. */
   readonly backsOff: boolean;
+  /** The client repeats `MARK` after its answer to a question that has it. */
+  readonly marksAnswers: boolean;
   readonly send: (frame: Uint8Array) => void;
   readonly ping: () => void;
   /** Bytes received so far, including those of an incomplete message. */
@@ -89,7 +91,10 @@ export class HandOver {
     });
   }
 
-  /** Keystrokes and answers to an earlier SyncStep1 may arrive in between, so an answer is known by its content. */
+  /**
+   * Keystrokes and answers to an earlier SyncStep1 may arrive in between. Such an answer lacks the latest edits, so it must
+   * not decide the verdict. An answer without a mark can only be known by its content.
+   */
   receive(message: Uint8Array): void {
     if (!this.#isAsking) return;
     try {
@@ -97,6 +102,7 @@ export class HandOver {
       const kind = reader.byte() === 0 ? reader.byte() : undefined;
       if (kind !== SYNC_STEP_2 && kind !== SYNC_UPDATE) return;
       const update = reader.varBytes();
+      if (this.#session.marksAnswers && reader.remaining === 0) return;
       if (this.#state === "asked for everything") this.#store(update);
       // The first byte counts the clients that have insertions.
       else if (kind === SYNC_STEP_2 && !update[0]) this.#check(update);
