@@ -125,10 +125,11 @@ const OFFICE_STEPS = {
   async rename(world, { site, name, target }) {
     const { sites, ledger } = world;
     const incarnation = sites.incarnation(site, target);
+    const source = sites.incarnation(site, name);
     if (!(await atOffice(world, site, `renames ${name} to ${target}`, (peer) => peer.rename(name, target)))) return;
     const words = wordsOf(await sites.contents(site), target);
     ledger.arrived(words, target, incarnation, true);
-    ledger.renames.push({ site, name, target, words });
+    ledger.renames.push({ site, name, source, target, words });
     world.renameTargets.add(target);
     for (const word of words) world.renamedWords.add(word);
   },
@@ -139,7 +140,10 @@ const OFFICE_STEPS = {
     const earlier = sites.incarnation(site, name);
     await atOffice(world, site, `erases ${name}`, (peer) => peer.erase(name, { timeoutMs: 1_000 }));
     const incarnation = lastErasure(sites.incarnation(site, name));
-    if (incarnation > earlier) ledger.erased(name, incarnation, before, await sites.contents(site));
+    // An open document can bring the record here under its new name, before this site has heard of the rename.
+    const unheard = ledger.renames.filter((one) => one.name === name && one.source === earlier);
+    const after = (await sites.contents(site)).filter((entry) => !unheard.some(({ target }) => target === entry.name));
+    if (incarnation > earlier) ledger.erased(name, incarnation, before, after);
   },
 
   /** A whole record comes and goes, perhaps without a device noticing. */

@@ -218,7 +218,7 @@ class World {
     this.sites.hasRule = false;
     for (const { user } of this.devices) await this.sites.setRights(user);
     const deadline = now() + CALL_MS_MAX;
-    while (now() < deadline && items().some(({ error }) => error?.code !== "deleted")) await pass(1_000);
+    while (now() < deadline && !items().every(checks.isFinal)) await pass(1_000);
     await this.calm();
   }
 
