@@ -5,8 +5,10 @@ export type RecordNews = { readonly name: string } &
   /** A peer has reported the end of a record that the device had. It may have been renamed. */
   (
     | { readonly kind: "ended" }
-    /** The edits that create a record will never be sent. `update` is that of the first one. */
-    | { readonly kind: "dropped"; readonly update: Uint8Array }
+    /** The patch with this signature will not be sent. */
+    | { readonly kind: "dropped"; readonly signature: number }
+    /** That patch has left the queue in any way. `writers` are those of the record on which it was sent. */
+    | { readonly kind: "settled"; readonly signature: number; readonly writers: readonly number[] }
     /** A peer lacks this state, and the device is about to give it back. */
     | { readonly kind: "returning"; readonly state: Uint8Array }
     /** A peer has refused that state. */

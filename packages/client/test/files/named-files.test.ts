@@ -50,6 +50,7 @@ async function photographBesideRival(peer) {
   const { client, pumps } = await meetRival(peer);
   const id = addFile(client, NAME, photo);
   await pumps.patch(NAME, { photo: id });
+  await expect(pumps.saved()).rejects.toMatchObject({ code: "invalid" });
   await tried(client);
   return { client, pumps, id };
 }
@@ -98,11 +99,24 @@ it.each(["stays", "is renamed"])("[ATT93] a file waits for a refused record whos
   const { client, pumps, id } = await photographBesideRival(peer);
   expect(await idsOf(peer, NAME)).toEqual([]);
   if (fate === "is renamed") await peer.rename(NAME, RENAMED);
+  await until(() => "owner" in shown(pumps)[1] === (fate === "stays"));
   await pumps.patch(NAME, { hours: 24 });
   await outbox(client).saved();
   expect(await stored(peer, NAME)).toMatchObject({ photo: id });
   expect(await idsOf(peer, NAME)).toEqual([id]);
   expect(await idsOf(peer, RENAMED)).toEqual([]);
+});
+
+it("[ATT93] a file stays with its patch if that is corrected just as the rival is renamed", async () => {
+  const peer = await startPeer({ authorize, validate, query: false });
+  const { client, pumps, id } = await photographBesideRival(peer);
+  await peer.rename(NAME, RENAMED);
+  await pumps.patch(NAME, { hours: 24 });
+  await outbox(client).saved();
+  const names = [NAME, RENAMED];
+  const named = await Promise.all(names.map(async (name) => [(await stored(peer, name))?.photo ?? []].flat()));
+  expect(named.flat()).toEqual([id]);
+  expect(await Promise.all(names.map((name) => idsOf(peer, name)))).toEqual(named);
 });
 
 it("[ATT93] a file goes to the rival if the user writes its id into the rival's open document", async () => {

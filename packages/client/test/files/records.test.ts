@@ -39,7 +39,7 @@ it("[WEB110] a record that is seen to be erased takes its copies along at once",
   await expect.poll(() => keysOf(device.client)).toEqual([ids[1]]);
 });
 
-it("[WEB113] a record returns to a peer with its files, and a refused one leaves them on the device", async () => {
+it("[WEB113] a record returns to a peer with its files, and a refused one leaves them in the outbox", async () => {
   const [lost, offline] = [await startPeer({ authorize }), randomUUID()];
   const first = await visit(lost, offline);
   const ids = [await photograph(first, "pumps/1"), await photograph(first, "pumps/refused")];
@@ -48,9 +48,10 @@ it("[WEB113] a record returns to a peer with its files, and a refused one leaves
   const validate = { "pumps/refused": () => "not this one" };
   const spare = await startPeer({ authorize, validate });
   const { client } = await visit(spare, offline);
-  await outbox(client).saved();
+  const box = outbox(client);
+  await expect.poll(() => box.state.items).toMatchObject([{ kind: "file", id: ids[1], error: { code: "denied" } }]);
   expect(await idsOf(spare, "pumps/1")).toEqual([ids[0]]);
-  expect(await keysOf(client)).toEqual(ids.toSorted());
+  expect(await (await fetch(await fileUrl(client, "pumps/refused", ids[1]))).text()).toBe("photo");
 });
 
 it("[WEB114] the files of a dropped creation are refused and stay, unless a new record refers to them", async () => {

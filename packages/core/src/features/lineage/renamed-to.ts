@@ -12,6 +12,16 @@ import { matchCopy } from "./match-copy.ts";
 
 /** See `Peer.renamedTo`. */
 export function renamedTo(store: Store, name: string, clients: readonly number[] = []): RenamedTo {
+  const { names, pending } = newNamesOf(store, name, clients);
+  return { to: names[0], pending };
+}
+
+/** All names, in order. Concurrent renames leave a document under several. */
+export function newNamesOf(
+  store: Store,
+  name: string,
+  clients: readonly number[] = [],
+): { readonly names: readonly string[]; readonly pending: boolean } {
   const row = store.readDocument(name);
   const fence = fenceOf(row);
   const current = row?.incarnation ?? 0;
@@ -27,17 +37,17 @@ export function renamedTo(store: Store, name: string, clients: readonly number[]
     const own = reader.following({ origins });
     const { found, isIncomplete, cycle } = own.destinationsOf({ name, incarnation });
     const names = found.filter((place) => place.isAlive).map((place) => place.name);
-    const to = names.sort(compareNames).find((candidate) => {
+    const meant = names.sort(compareNames).filter((candidate) => {
       if (clients.length === 0) return true;
       const { clocks } = readAlive(store, candidate)!;
       return clients.some((client) => clocks.has(client));
     });
-    if (to !== undefined) return { to, pending: false };
+    if (meant.length > 0) return { names: meant, pending: false };
     pending ||= isIncomplete || cycle !== undefined;
     // The new name can arrive before its content.
     pending ||= names.length > 0 && mayHaveCopied(store, own, { name, incarnation }, clients);
   }
-  return { to: undefined, pending: pending || (clients.length > 0 && !hasEnded(store, name, clients)) };
+  return { names: [], pending: pending || (clients.length > 0 && !hasEnded(store, name, clients)) };
 }
 
 function mayHaveCopied(

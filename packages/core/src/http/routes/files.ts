@@ -45,7 +45,7 @@ export const additionQuery = {
     .optional(),
   deleted: flag().describe("If the document has been deleted, keep the file with it.").optional(),
   clients: clientIds
-    .describe("Yjs client ids from your copy. A later document of the name then does not get the file.")
+    .describe("Yjs client ids from your copy. A document that has none of them then does not get the file.")
     .optional(),
   copies: whole(0, 1_000).describe("Wait until this many other peers have the file.").optional(),
   timeoutMs: waiting.describe("How long to wait for each piece, in milliseconds.").optional(),

@@ -1,6 +1,7 @@
 /** The route that tells the new name of a renamed document. */
 import { z } from "zod";
 import { readAlive } from "../../documents/reader.ts";
+import { newNamesOf } from "../../features/lineage/renamed-to.ts";
 import { HttpError } from "../error-reply.ts";
 import { route } from "../route.ts";
 import type { RouteContext } from "../route.ts";
@@ -23,6 +24,10 @@ export const lineageRoutes = {
         .string()
         .nullable()
         .describe("Null if it was not renamed, no longer exists, or the caller may not read it."),
+      others: z
+        .array(z.string())
+        .describe("The further names that concurrent renames have given it, if the caller may read any.")
+        .optional(),
       pending: z.boolean().describe("The rename or deletion has not fully reached this peer yet. Ask again."),
       incarnation: z
         .int()
@@ -37,9 +42,19 @@ export const lineageRoutes = {
       const [readable = null] = await readableNames(context, to === undefined ? [] : [to]);
       const { store, replica, clock, synced } = context.collections;
       await synced();
+      const further = to === undefined ? [] : newNamesOf(store, context.name, clients).names;
       const living = readable === null && replica.mayLag(clock()) ? readAlive(store, context.name) : undefined;
       const isOther = living !== undefined && !clients?.some((client) => living.clocks.has(client));
-      return { to: readable, pending, ...(isOther && { incarnation: living.row.incarnation }) };
+      const others = await readableNames(
+        context,
+        further.filter((one) => readable !== null && one !== to),
+      );
+      return {
+        to: readable,
+        ...(others.length > 0 && { others }),
+        pending,
+        ...(isOther && { incarnation: living.row.incarnation }),
+      };
     },
   }),
 };
