@@ -133,6 +133,15 @@ await open.patch("orders/2", { status: "open", total: 30 });
 console.log(open.state.records.map(({ name }) => name)); // ["orders/2", "orders/1"]
 open.close();`,
 
+  "record()": `
+import { record } from "@yarrow/client/collection";
+
+const order = record(client, "orders/3");
+await order.patch({ status: "open", total: 8 });
+await order.saved();
+console.log(order.state.value.total); // 8
+order.close();`,
+
   "collection.patch()": `
 import { collection } from "@yarrow/client/collection";
 

@@ -1,5 +1,5 @@
 /**
- * `@yarrow/client/react`: hooks for documents, presence, collections, files and the outbox. They open nothing during
+ * `@yarrow/client/react`: hooks for documents, presence, records, files and the outbox. They open nothing during
  * server rendering, or while the client is undefined. They report a closed client, because an error would unmount the
  * page.
  */
@@ -8,7 +8,7 @@ import type { Awareness } from "y-protocols/awareness";
 import * as Y from "yjs";
 import type { Client, ClientDocument, ClientError, DocumentState } from "./base/api.ts";
 import { clientClosed, clientError } from "./base/store.ts";
-import type { Collection, CollectionOptions, CollectionState } from "./collection.ts";
+import type { Collection, CollectionOptions, CollectionState, LiveRecord, RecordState } from "./collection.ts";
 import { isJsonObject } from "./collection/json.ts";
 import type { JsonObject } from "./collection/json.ts";
 import { ROOT, jsonOf } from "./collection/values.ts";
@@ -16,6 +16,7 @@ import type { LiveCollection } from "./collection/views/collection.ts";
 import { openList } from "./collection/views/open-list.ts";
 import { queryOf } from "./collection/views/options.ts";
 import type { Query } from "./collection/views/options.ts";
+import { recordQueryOf, recordSelector } from "./collection/views/record.ts";
 import { dropPreview, recordsInMemory } from "./collection/views/shown.ts";
 import type { ClientInternals } from "./document/internals.ts";
 import { fileUrl } from "./files.ts";
@@ -57,6 +58,9 @@ export interface PresenceOptions<Value = Record<string, unknown>> {
 
 export interface UseCollection<Value = Record<string, unknown>>
   extends CollectionState<Value>, Pick<Collection<Value>, "patch" | "delete" | "discard"> {}
+
+export interface UseRecord<Value = Record<string, unknown>>
+  extends RecordState<Value>, Pick<LiveRecord<Value>, "patch" | "delete" | "discard"> {}
 
 export interface UseOutbox extends OutboxState, Pick<Outbox, "discard"> {}
 
@@ -165,6 +169,18 @@ export function useCollection<Value = Record<string, unknown>>(
     [client, query && keyOf(query), error?.message],
   );
   return useSyncExternalStore(subscribe, read, readOnServer) as UseCollection<Value>;
+}
+
+/**
+ * Keeps one record open while the component is mounted. Its functions keep their identity between renders. With an invalid
+ * name, it is `refused` and has the `error`.
+ */
+export function useRecord<Value = Record<string, unknown>>(
+  client: Client | null | undefined,
+  name: string,
+): UseRecord<Value> {
+  const { subscribe, read, readOnServer } = useMemo(() => recordSource(client, name), [client, name]);
+  return useSyncExternalStore(subscribe, read, readOnServer) as UseRecord<Value>;
 }
 
 /** Sends the user's unsent work while the component is mounted, and renders what is left. */
@@ -345,6 +361,29 @@ function collectionSource(client: Client | null | undefined, query: Query): Sour
     };
   };
   return { subscribe, read: () => snapshot, readOnServer: () => empty };
+}
+
+function recordSource(client: Client | null | undefined, name: string): Required<Source<UseRecord<unknown>>> {
+  let list: Source<UseCollection<unknown>>;
+  try {
+    list = collectionSource(client, recordQueryOf(name));
+  } catch (error) {
+    list = refusedSource(error as ClientError);
+  }
+  const { subscribe, read, readOnServer = read } = list;
+  const actions: Pick<UseRecord<unknown>, "patch" | "delete" | "discard"> = {
+    patch: (patch) => read().patch(name, patch),
+    delete: () => read().delete(name),
+    discard: () => read().discard(name),
+  };
+  const select = recordSelector(name);
+  const snapshots = new WeakMap<RecordState<unknown>, UseRecord<unknown>>();
+  const snapshotOf = (state: RecordState<unknown>): UseRecord<unknown> => {
+    if (!snapshots.has(state)) snapshots.set(state, { ...state, ...actions });
+    return snapshots.get(state)!;
+  };
+  const onServer = snapshotOf(select(readOnServer()));
+  return { subscribe, read: () => snapshotOf(select(read())), readOnServer: () => onServer };
 }
 
 function outboxSource(client: Client | null | undefined): Source<UseOutbox> {

@@ -4,7 +4,7 @@ import { renderToString } from "react-dom/server";
 import { expect, it, vi } from "vitest";
 import { collection } from "../../src/collection.ts";
 import { forget } from "../../src/outbox.ts";
-import { useCollection, useDocument, useFileUrl, useOutbox } from "../../src/react.ts";
+import { useCollection, useDocument, useFileUrl, useOutbox, useRecord } from "../../src/react.ts";
 import { Wire, startClient } from "../clients.ts";
 import { emulateDom } from "@yarrow/core/test/emulated-dom.ts";
 import { startPeer, until } from "@yarrow/core/test/peers.ts";
@@ -45,6 +45,35 @@ it("[COL12] the hooks follow their records, share a collection, and close it wit
   const open = () => peer.status().sessions;
   root.unmount();
   await until(() => open() === 0);
+});
+
+function Badge({ client, name, calls }) {
+  const { value, saved, error, patch } = useRecord<{ state: string }>(client, name);
+  calls.add(patch);
+  return `[${error?.code === "invalid" ? "invalid" : `${value?.state ?? "…"} ${saved}`}]`;
+}
+
+it("[COL410] useRecord shows a record with its waiting patch, and reports an invalid name", async () => {
+  const peer = await startPeer({ authorize, query: false });
+  await put(peer, "pumps/1", { state: "ok" });
+  const wire = await Wire.to(peer);
+  const client = startClient({ peers: [wire.url], token: "ann" });
+  const badge = (name, calls = new Set()) => createElement(Badge, { client, name, calls });
+  expect(renderToString(badge("pumps/1"))).toBe("[… true]");
+  emulateDom();
+  const page = document.createElement("div");
+  const root = (await import("react-dom/client")).createRoot(page);
+  const calls = new Set<(patch: object) => Promise<void>>();
+  root.render(createElement(StrictMode, null, badge("pumps/1", calls), badge("")));
+  await expect.poll(() => page.textContent).toBe("[ok true][invalid]");
+  const known = calls.size;
+  wire.cut();
+  await [...calls].at(-1)!({ state: "worn" });
+  await expect.poll(() => page.textContent).toBe("[worn false][invalid]");
+  wire.mode = "up";
+  await expect.poll(() => page.textContent).toBe("[worn true][invalid]");
+  expect(calls.size).toBe(known);
+  root.unmount();
 });
 
 function Selected({ client, where }) {

@@ -14,19 +14,20 @@ import type { SqliteStore } from "../../store/sqlite-store.ts";
 import type { CollectionParts } from "./parts.ts";
 
 /** What a comparison tells the device. */
-export function refillOffer(store: SqliteStore, prefix: string): PullLine["refill"] {
+export function refillOffer(store: SqliteStore, prefix: string, isSingle: boolean): PullLine["refill"] {
   const refills = store.refills.read(store.readClusterId());
-  return refills && (isEmpty(store, prefix) ? "any" : clustersOf(refills, prefix));
+  return refills && (isEmpty(store, prefix, isSingle) ? "any" : clustersOf(refills, prefix));
 }
 
 /** Whether the write is from another cluster whose content this one takes. The user must have the right to write it. */
-export function admitRefill({ store, refillNotice }: CollectionParts, prefix: string, { cluster }: Write): boolean {
+export function admitRefill({ store, refillNotice }: CollectionParts, prefix: string, write: Write): boolean {
+  const { name, cluster } = write;
   if (cluster?.length !== DIGEST_LENGTH || cluster === clusterTag(store)) return false;
   const clusterId = store.readClusterId();
   const refills = store.refills.read(clusterId);
   if (refills === undefined) return false;
   if (clustersOf(refills, prefix).includes(cluster)) return true;
-  if (!isEmpty(store, prefix)) return false;
+  if (!isEmpty(store, prefix, name === prefix)) return false;
   // The operator may have accepted a refill from this cluster already.
   if (!refills.some(([, known]) => known === cluster)) refillNotice.raise();
   store.refills.write(clusterId!, [...refills, [prefix, cluster] as const].slice(-REFILLS_MAX));
@@ -39,6 +40,8 @@ function clustersOf(refills: readonly Refill[], prefix: string): string[] {
   return [...new Set(related.map(([, cluster]) => cluster))];
 }
 
-function isEmpty(store: SqliteStore, prefix: string): boolean {
+/** One missing record is no sign of a lost disk, so its folder is judged instead. */
+function isEmpty(store: SqliteStore, given: string, isSingle: boolean): boolean {
+  const prefix = isSingle ? given.slice(0, given.lastIndexOf("/") + 1) : given;
   return listVisible(store, { prefix, after: "", limit: 1, include: "all" }).length === 0;
 }

@@ -98,6 +98,14 @@ export const collectionRoutes = {
       total: z.number().describe("Once in a comparison: the number of records in the collection.").optional(),
       tooLarge: z.string().describe("Ends the response if too many records match `where`.").optional(),
       outside: list(z.string()).describe("The changed names in `held` that are deleted or fail `where`.").optional(),
+      unseen: list(z.string())
+        .describe("The wanted copies that have content which their deletion or rename had not seen.")
+        .optional(),
+      skipped: list(z.string())
+        .describe(
+          "The records that are left out because their reads time out. Ask for one when it is no longer listed.",
+        )
+        .optional(),
       ended: list(record.pick({ name: true, incarnation: true }))
         .describe("The names under which a document has ever ended.")
         .optional(),

@@ -1,8 +1,11 @@
 /** Tells a device under which names a document has ever ended. */
 import type { PullLine } from "@yarrow/client/wire";
+import { lastErasure } from "@yarrow/protocol";
+import { readSeen } from "@yarrow/replica";
+import { fenceOf } from "../../../companions/records.ts";
 import { readRows } from "../list-rows.ts";
 import { changedNames, cursorLost, resume } from "./changed-names.ts";
-import type { Ends, PullContext, Remembered } from "./pull-request.ts";
+import type { Ends, PullContext, Remembered, Wanted } from "./pull-request.ts";
 
 /** From this incarnation on, a document has ended under the name. */
 const FIRST_END = 2;
@@ -19,6 +22,21 @@ export async function* listEnds(context: PullContext, { since }: Ends): AsyncGen
   const { names, isFull } = await changedNames(context.feed, reader, mayContinue, FIRST_END);
   if (isFull) throw cursorLost();
   yield { records: [], ended: await endedAmong(context, [...names.keys()]), cursor: "" };
+}
+
+/** The copies that have ended with content which the end had not seen. That of an erased name is not wanted. */
+export async function findUnseen(context: PullContext, { copies }: Wanted): Promise<string[]> {
+  const served = [...copies.keys()].filter((name) => context.names.has(name));
+  const unseen: string[] = [];
+  for await (const rows of readRows(context.collections, served, context.turns)) {
+    for (const row of rows) {
+      const { incarnation, clocks } = copies.get(row.name)!;
+      if (row.incarnation <= incarnation || lastErasure(row.incarnation) > incarnation) continue;
+      const seen = readSeen(fenceOf(row), incarnation);
+      if ([...clocks].some(([client, clock]) => clock > seen(client))) unseen.push(row.name);
+    }
+  }
+  return unseen;
 }
 
 async function endedAmong({ collections, turns }: PullContext, names: readonly string[]): Promise<PullLine["ended"]> {

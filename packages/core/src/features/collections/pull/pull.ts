@@ -3,7 +3,7 @@ import type { CopyFates, PullLine } from "@yarrow/client/wire";
 import { clusterTag } from "../../../store/metadata/cluster-tag.ts";
 import { checkCopies } from "./check-copies.ts";
 import { compare } from "./compare.ts";
-import { checkRemembered, listEnds } from "./ended-names.ts";
+import { checkRemembered, findUnseen, listEnds } from "./ended-names.ts";
 import { follow } from "./follow.ts";
 import { withHeartbeat } from "./heartbeat.ts";
 import type { Listings } from "./listings.ts";
@@ -20,7 +20,7 @@ export interface SharedPulls {
 type Context = PullContext & { readonly collections: SharedPulls };
 
 export async function* pull(context: Context, request: Pull): AsyncGenerator<PullLine & { fates?: CopyFates }> {
-  const { store, replica, clock, synced } = context.collections;
+  const { store, replica, clock, synced, unreadable } = context.collections;
   if (request.kind === "copies") {
     yield { records: [], fates: await checkCopies(context, request), cluster: clusterTag(store) };
     return;
@@ -30,7 +30,13 @@ export async function* pull(context: Context, request: Pull): AsyncGenerator<Pul
   const follower = replica.refusal() && true;
   // It must not be newer than the records, which may lack what arrives while they are sent.
   const completeMs = replica.completeMs(clock());
-  for await (const line of linesOf(context, request)) yield { completeMs, ...line, cluster, follower };
+  // A record may be left out of this answer, and be readable again before its end.
+  const skippedBefore = unreadable.skipped(context.prefix);
+  for await (const line of linesOf(context, request)) {
+    const names = line.cursor === undefined ? [] : [...skippedBefore, ...unreadable.skipped(context.prefix)];
+    const skipped = [...new Set(names)].filter((name) => context.names.has(name));
+    yield { completeMs, ...line, ...(skipped.length > 0 && { skipped }), cluster, follower };
+  }
 }
 
 function linesOf(context: Context, request: Exclude<Pull, Copies>): AsyncGenerator<PullLine> {
@@ -49,8 +55,11 @@ function linesOf(context: Context, request: Exclude<Pull, Copies>): AsyncGenerat
   }
 }
 
-async function* readWanted(context: PullContext, { wanted }: Wanted): AsyncGenerator<PullLine> {
+async function* readWanted(context: PullContext, request: Wanted): AsyncGenerator<PullLine> {
+  const { wanted } = request;
   const known = new Map(wanted.filter(({ name }) => context.names.has(name)).map((one) => [one.name, one.known]));
+  const unseen = await findUnseen(context, request);
+  if (unseen.length > 0) yield { records: [], unseen };
   for await (const records of recordsFor(context, known.keys(), known)) yield { records };
   yield { records: [], cursor: "" };
 }
