@@ -14,7 +14,6 @@ import { FAULT_SCENES } from "./simulation/fault-scenes.ts";
 const FAULT_TESTS = {
   "One conflict that two disconnected sites restore": ["known-faults.test.ts", "† two sites restore one sale twice"],
   "A `YKeyValue` field that is set back after a revert": ["known-faults.test.ts", "† a restore skips a field"],
-  "Hidden content that is too large": ["document/hidden.test.ts", "hidden content is dropped if a peer refuses it"],
   "A [move between spaces](documents.md#late-changes)": [
     "known-faults.test.ts",
     "† late changes miss a moved document",

@@ -6,8 +6,6 @@ const AT_SHOP = { site: 1 };
 const WHOLE_LIST = { list: "all" };
 /** No tab has a list of this name, or an outbox, unless a step opens one. */
 const UNLISTED = { name: "jobs/b/1", list: "team", hasOutbox: false };
-/** The ids of nested objects depend on the name. Under this one, the second record's marks win over the first's. */
-const ONLY_MARKS = { name: "jobs/b/1", hasNote: false };
 
 export const FAULT_SCENES = {
   "A restore that removes the only copy of a conflict": {
@@ -23,28 +21,6 @@ export const FAULT_SCENES = {
       "offline",
       ["restore", AT_SHOP],
       ["move", { site: 1, pauseMs: 20_000 }],
-    ],
-    "a document merges the successor of a renamed record into it, at a shop that is then restored": [
-      ["officePatch", ONLY_MARKS],
-      "split",
-      ["rename", ONLY_MARKS],
-      ["open", WHOLE_LIST],
-      ["patch", ONLY_MARKS],
-      ["move", { site: 1, pauseMs: 6_000 }],
-      ["openDocument", ONLY_MARKS],
-      ["restore", { site: 1, pauseMs: 20_000 }],
-    ],
-  },
-  "A file of a record that two sites have renamed": {
-    "a photo waits while two sites rename its record": [
-      "officePatch",
-      "open",
-      "offline",
-      "photograph",
-      "split",
-      "rename",
-      ["rename", { site: 1, target: "bills/2" }],
-      ["join", { pauseMs: 6_000 }],
     ],
   },
   "A file of a record that only its open document has created at two sites": {

@@ -48,4 +48,14 @@ export const FILE_SCENES = {
     ["patch", { pauseMs: 70 }],
     "photograph",
   ],
+  "a photo waits while two sites rename its record": [
+    "officePatch",
+    "open",
+    "offline",
+    "photograph",
+    "split",
+    "rename",
+    ["rename", { site: 1, target: "bills/2" }],
+    ["join", { pauseMs: 6_000 }],
+  ],
 };

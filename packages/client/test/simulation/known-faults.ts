@@ -2,12 +2,9 @@
  * The known faults that a run can meet, by the titles of their rows in the guarantees. Each condition says whether a
  * violation is the one that its row describes. `fault-scenes.ts` shows them all.
  */
-import { writtenIncarnation } from "@yarrow/protocol/incarnation";
-import { wordsIn } from "./words.ts";
 
 const KNOWN_FAULTS = {
   "A restore that removes the only copy of a conflict": { kind: "lost", isMet: hasRivalThatWasGivenBack },
-  "A file of a record that two sites have renamed": { kind: "photo", isMet: hasMetTwoRenames },
   "A file of a record that only its open document has created at two sites": { kind: "photo", isMet: hasTwoOrigins },
 };
 
@@ -31,25 +28,14 @@ function hasRivalThatWasGivenBack(ledger, { name, word, change }): boolean {
   });
 }
 
-/** The concurrent words that can hide this one. Marks compete only if two incarnations have each made their object. */
+/** The concurrent notes that can hide this word. */
 function rivalsOf(ledger, word, change, until): string[] {
-  const { name, patch } = change;
-  const others = ledger.changes.filter((one) => one !== change && one.name === name && one.patch && one.at <= until);
-  const isConcurrent = (one) => one.patch.note && !one.seen.has(word) && !change.seen.has(one.patch.note);
-  if (patch.note === word) return others.filter(isConcurrent).map((one) => one.patch.note);
-  if (!wordsIn(patch.marks).includes(word)) return [];
-  const recordOf = (mark) => writtenIncarnation(ledger.arrivalsOf(mark, name)[0]);
-  const isMergedFromLaterRecord = (mark) =>
-    recordOf(mark) > recordOf(word) && ledger.arrivalsOf(mark, name).map(writtenIncarnation).includes(recordOf(word));
-  return others.flatMap((one) => wordsIn(one.patch.marks)).filter(isMergedFromLaterRecord);
-}
-
-function hasMetTwoRenames(ledger, { name, change }): boolean {
-  const renames = ledger.renames.filter((one) => one.name === change.name);
-  const own = renames.findLast(({ target }) => target === name);
-  const isRival = ({ site, target, words }) =>
-    site !== own.site && target !== name && words.some((word) => own.words.includes(word));
-  return !!own && renames.some(isRival);
+  const { name, patch, seen } = change;
+  if (patch.note !== word) return [];
+  const others = ledger.changes.filter(
+    (one) => one !== change && one.name === name && one.patch?.note && one.at <= until,
+  );
+  return others.filter((one) => !one.seen.has(word) && !seen.has(one.patch.note)).map((one) => one.patch.note);
 }
 
 function hasTwoOrigins(ledger, { name, change }): boolean {

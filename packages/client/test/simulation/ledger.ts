@@ -85,11 +85,6 @@ export class Ledger {
     return this.#known.get(key)!;
   }
 
-  /** The incarnations that the name had at the peers when the word reached them there. */
-  arrivalsOf(word, name): number[] {
-    return this.#arrivals.filter((one) => one.name === name && one.words.includes(word)).map((one) => one.incarnation);
-  }
-
   sent(tab, { name, update, delete: isDeletion }): void {
     for (const change of wordsInBase64(update).map((word) => this.changeOf(word))) {
       change.isSent = true;

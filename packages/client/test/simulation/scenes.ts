@@ -18,6 +18,8 @@ const DEFAULTS = {
 
 const AT_SHOP = { site: 1 };
 const WHOLE_LIST = { list: "all" };
+/** The ids of nested objects depend on the name. Under this one, the second record's marks win over the first's. */
+const ONLY_MARKS = { name: "jobs/b/1", hasNote: false };
 
 /** A record enters and leaves a selection in turn. */
 const withStatus = (kind) => (fields, at) => [kind, { ...fields, status: at % 2 ? "paid" : "open" }];
@@ -588,6 +590,16 @@ export const SCENES = {
     "type",
     ["move", { site: 0, pauseMs: 6_000 }],
     "officeDelete",
+  ],
+  "a document brings the successor of a renamed record to a shop that is then restored": [
+    ["officePatch", ONLY_MARKS],
+    "split",
+    ["rename", ONLY_MARKS],
+    ["open", WHOLE_LIST],
+    ["patch", ONLY_MARKS],
+    ["move", { site: 1, pauseMs: 6_000 }],
+    ["openDocument", ONLY_MARKS],
+    ["restore", { site: 1, pauseMs: 20_000 }],
   ],
 };
 
