@@ -51,7 +51,7 @@ export class UnsentDocuments implements UnsentSource {
       client.on("unmerged", changed),
       client.watch((document) => this.#follow(document)),
       client.on("stranded", (document: OpenDocument) => this.#documents.has(document) || this.#follow(document)),
-      client.on("elsewhere", ([name, news, id]: [string, TabNews, string?]) => this.#receive(name, news, id)),
+      client.on("elsewhere", ([name, news, id]: [string, TabNews, string]) => this.#receive(name, news, id)),
     ];
     for (const document of client.stranded) this.#follow(document);
   }
@@ -189,7 +189,7 @@ export class UnsentDocuments implements UnsentSource {
       if (document.hasEnded && matches(document)) this.#documents.get(document)!();
   }
 
-  #receive(name: string, news: TabNews, id: string | undefined): void {
+  #receive(name: string, news: TabNews, id: string): void {
     if (news.awareness) return;
     if (news.isDiscarded) this.#forgetEnded((document) => document.id === id);
     const wasListed = !!this.#unread.get(name)?.isListed;

@@ -162,6 +162,32 @@ it("[WEB151] the application's gcFilter applies and returns, and its Y.Doc keeps
   expect(doc.gcFilter).toBe(gcFilter);
 });
 
+it.each(["a", "renamed"])("[WEB366] a stored original reaches %s before the copy's merged state", async (name) => {
+  const { peer, wire, openTab } = await startDevice();
+  const { client, note } = await openTab();
+  await note.saved();
+  client.close();
+  const [ann, bob] = [1, 2].map((clientID) => {
+    const doc = new Y.Doc();
+    Y.applyUpdate(doc, Y.encodeStateAsUpdate(note.doc));
+    doc.clientID = clientID;
+    doc.getMap("data").set("note", `of ${clientID}`);
+    return doc;
+  });
+  const original = Y.encodeStateAsUpdate(ann);
+  await peer.importUpdate("a", Y.encodeStateAsUpdate(bob));
+  // The merged state has lost Ann's value.
+  Y.applyUpdate(ann, Y.encodeStateAsUpdate(bob));
+  await client.storage.visit(`${client.offline}a`, { updates: {}, custom: {} }, ({ updates, custom }) => {
+    updates.add(Y.encodeStateAsUpdate(ann));
+    custom.put([original], `${note.id}:originals`);
+  });
+  if (name !== "a") await peer.rename("a", name);
+  const next = await openTab([wire.url]);
+  await next.note.saved();
+  await expect.poll(async () => (await peer.conflicts({ name })).map(({ value }) => value)).toEqual(["of 1"]);
+});
+
 const SIZE_LIMITS = [
   ["its limit for documents", undefined, DOCUMENT_BYTES_MAX],
   ["its limit under a rule", { validate: { a: () => undefined } }, CHECKED_BYTES_MAX],
