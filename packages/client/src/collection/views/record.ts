@@ -32,7 +32,7 @@ export function recordOf(list: LiveCollection, name: string): LiveRecord<unknown
         listener(state);
       });
     },
-    patch: (patch) => list.patch(name, patch as object),
+    patch: (patch) => list.patch(name, patch),
     delete: () => list.delete(name),
     discard: () => list.discard(name),
     saved: list.saved,
