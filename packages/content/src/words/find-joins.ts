@@ -1,0 +1,115 @@
+/**
+ * The rule for all text: after a merge, a word that both sides have changed must be the word of one of them. Otherwise it
+ * is a join. Two additions that merely touch are none, unless they join two numbers or repeat each other.
+ */
+import { between, editsOf, endOf, startOf } from "./side-edits.ts";
+import type { Replacement, SideEdits } from "./side-edits.ts";
+import { isNumber } from "./split-words.ts";
+import { BASE, MERGED, MergedText, ONE, OTHER } from "./stretches.ts";
+import type { Reading, Run, Stretch } from "./stretches.ts";
+
+/** A word, or a passage that one side has rewritten. Text that a side has only added is no part of `merged`. */
+export interface Join {
+  readonly base: Reading;
+  readonly sides: readonly [one: Reading, other: Reading];
+  readonly merged: Reading;
+  /** The offset at which a side belongs when it replaces `merged`. */
+  readonly at: number;
+  /** Set if two longer additions meet in this word. Both must stay, so a choice only puts a space before this offset. */
+  readonly seam?: number;
+}
+
+type Both<T> = readonly [one: T, other: T];
+
+const SIDES = [ONE, OTHER] as const;
+
+/** `runs` is a whole text in order, including what is deleted. Pass anything else that takes a position as "\n". */
+export function findJoins(runs: readonly Run[]): Join[] {
+  const text = new MergedText(runs);
+  return [...text.stretches()].flatMap((stretch) => joinIn(text, stretch) ?? []);
+}
+
+function joinIn(text: MergedText, stretch: Stretch): Join | undefined {
+  const merged = stretch.words.get(MERGED)!;
+  const sides = SIDES.map((side) => stretch.words.get(side)!);
+  if (sides.some((words) => areEqual(words, merged))) return undefined;
+  const edits = [editsOf(text, stretch, ONE), editsOf(text, stretch, OTHER)] as const;
+  const written = new Set(sides.flat().map((word) => word.text));
+  const unwritten = merged.filter((word) => !written.has(word.text));
+  const inAddedWords = new Set(edits.flatMap(({ addedWords }) => addedWords.flatMap(({ offsets }) => offsets)));
+  const isAdded = (offset: number): boolean => edits.some(({ added }) => added.has(offset));
+  const changesOldWord = ({ offsets }: Reading): boolean =>
+    offsets.some((offset) => !inAddedWords.has(offset) && !isAdded(offset));
+  if (unwritten.some(changesOldWord) || haveRivals(edits))
+    return joinOf(
+      text,
+      stretch,
+      stretch.offsets.filter((offset) => !isAdded(offset)),
+    );
+  const [ones, others] = [edits[0].addedWords, edits[1].addedWords];
+  if (ones.length > 0 && areEqual(ones, others)) return joinOf(text, stretch, stretch.offsets.filter(isAdded));
+  return unwritten.map((word) => seamIn(text, stretch, word, [ones, others])).find((join) => join !== undefined);
+}
+
+/** Whether both have replaced one old word, or one has replaced it in the middle of a passage that the other has removed. */
+function haveRivals([one, other]: Both<SideEdits>): boolean {
+  const isInside = (inner: Replacement, outer: Replacement): boolean =>
+    inner.fresh.length > 0 && startOf(outer.old) < startOf(inner.old) && endOf(inner.old) < endOf(outer.old);
+  return one.replacements.some((left) =>
+    other.replacements.some((right) => {
+      const overlap = startOf(left.old) < endOf(right.old) && startOf(right.old) < endOf(left.old);
+      const isOneChange =
+        left.fresh.length === right.fresh.length && left.fresh.every((word, at) => word === right.fresh[at]);
+      const haveBoth = left.fresh.length > 0 && right.fresh.length > 0 && !isOneChange;
+      return overlap && (haveBoth || isInside(left, right) || isInside(right, left));
+    }),
+  );
+}
+
+/** `word` is where the additions of both sides touch. */
+function seamIn(text: MergedText, stretch: Stretch, word: Reading, added: Both<readonly Reading[]>): Join | undefined {
+  const [one, other] = added.map((words) => words.find(({ offsets }) => word.offsets.includes(offsets[0]!)));
+  if (one === undefined || other === undefined) return undefined;
+  if (one.text !== other.text && !(isNumber(one.text) && isNumber(other.text))) return undefined;
+  const join = joinOf(text, stretch, word.offsets);
+  return added.every(({ length }) => length === 1)
+    ? join
+    : { ...join, seam: Math.max(startOf([one]), startOf([other])) };
+}
+
+function joinOf(text: MergedText, stretch: Stretch, disputed: readonly number[]): Join {
+  // A side includes what it has added between its disputed characters.
+  const sideOf = (side: number): Reading => {
+    const own = text.read(side, disputed);
+    return own.text === "" ? own : text.read(side, between(startOf([own]), endOf([own])));
+  };
+  const [one, other, merged] = withoutCommonSpaces([sideOf(ONE), sideOf(OTHER), text.read(MERGED, disputed)]) as [
+    Reading,
+    Reading,
+    Reading,
+  ];
+  // What a side has added before its word must stay before the chosen one.
+  const afterAdditions = [one, other].flatMap(({ offsets: [first] }, at) => {
+    const isBefore = (offset: number): boolean =>
+      offset < first! && text.shows(SIDES[at]!, offset) && !text.shows(BASE, offset);
+    return first !== undefined && stretch.offsets.some(isBefore) ? first : [];
+  });
+  const at = Math.max(merged.offsets[0] ?? disputed[0]!, ...afterAdditions);
+  return { base: text.read(BASE, disputed), sides: [one, other], merged, at };
+}
+
+function withoutCommonSpaces(readings: readonly Reading[]): Reading[] {
+  const common = (pattern: RegExp): number => {
+    const [first, ...rest] = readings.map(({ text }) => pattern.exec(text)?.[0] ?? "");
+    return rest.every((spaces) => spaces === first) ? first!.length : 0;
+  };
+  const [leading, trailing] = [common(/^\s+(?=\S)/), common(/(?<=\S)\s+$/)];
+  return readings.map(({ text, offsets }) => ({
+    text: text.slice(leading, text.length - trailing),
+    offsets: offsets.slice(leading, text.length - trailing),
+  }));
+}
+
+function areEqual(ones: readonly Reading[], others: readonly Reading[]): boolean {
+  return ones.length === others.length && ones.every(({ text }, at) => text === others[at]!.text);
+}

@@ -1,0 +1,70 @@
+/**
+ * Cuts text into words. A number is one word with its sign and marks, as in "-2.5", "1,000" and "2027-01-15".
+ *
+ * Scripts without spaces would need a dictionary, which differs between runtimes. There, and among symbols, a word is a
+ * run of numerals or of changed characters.
+ */
+
+export interface Span {
+  readonly start: number;
+  readonly end: number;
+}
+
+/** Stands for a deleted character that the history no longer has. It counts as part of a word. */
+export const UNKNOWN = "\uFFFD";
+
+const NUMERAL = /[〇零一二三四五六七八九十百千万萬億亿两兩半]/u;
+const UNSPACED = /[\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}\p{sc=Tibetan}]/u;
+/** The class of a character is that of the first pattern which matches it. */
+const CLASSES: readonly (readonly [name: string, pattern: RegExp])[] = [
+  ["n", NUMERAL],
+  ["0", /[\p{N}\uFFFD]/u],
+  ["-", /[-−–]/u],
+  ["+", /[+±]/u],
+  [".", /[.．٫]/u],
+  [",", /,/u],
+  [":", /[:/٬\u00A0\u2009\u202F]/u],
+  ["'", /['’]/u],
+  ["u", /\p{S}|\u200D|\uFE0F/u],
+  ["a", /[\p{L}\p{M}_]/u],
+];
+/** Matches classes. `N` and `U` are changed characters of the classes `n` and `u`. */
+const WORD =
+  /(?:(?<![a0])[-+]?\.?(?=0))?(?:[a0]|(?<=0)[-.,:'](?=0)|(?<=a)'(?=a))+|[nNU](?:(?<=[nN])[nN]|(?<=[NU])[NU])*/g;
+/** Commas that group thousands, or one that begins the decimals. Other commas separate the entries of a list. */
+const NUMBER_WITH_COMMAS = /^[-+a]*(?:0{1,3}(?:,000)+(?:\.0+)?|(?:0+|0{1,3}(?:[.:']000)+),0+)(?:a[a0]*|-[0,.]+)?$/;
+
+/** `isChanged` tells whether an edit has added or removed the character at an offset. */
+export function splitWords(text: string, isChanged: (offset: number) => boolean = () => false): Span[] {
+  let classes = "";
+  for (const character of text) {
+    const name = classOf(character);
+    const isMarked = (name === "n" || name === "u") && isChanged(classes.length);
+    classes += (isMarked ? name.toUpperCase() : name).repeat(character.length);
+  }
+  return [...classes.matchAll(WORD)].flatMap(({ 0: word, index: start }) => {
+    const end = start + word.length;
+    if (!word.includes(",")) return { start, end };
+    const hasMoreEntries =
+      /[a0],$/.test(classes.slice(Math.max(0, start - 2), start)) || /^,[a0]/.test(classes.slice(end, end + 2));
+    if (NUMBER_WITH_COMMAS.test(word) && !hasMoreEntries) return { start, end };
+    return [...word.matchAll(/[^,]+/g)].map(({ 0: entry, index }) => ({
+      start: start + index,
+      end: start + index + entry.length,
+    }));
+  });
+}
+
+export function isNumber(word: string): boolean {
+  return /^[-−–+±]?\.?\p{N}/u.test(word) || [...word].every((character) => NUMERAL.test(character));
+}
+
+/** Whether a text is written without spaces, so that nothing shows where its words end. */
+export function isUnspaced(text: string): boolean {
+  return text !== "" && [...text].every((character) => classOf(character) === "u");
+}
+
+function classOf(character: string): string {
+  const name = CLASSES.find(([, pattern]) => pattern.test(character))?.[0] ?? " ";
+  return name === "a" && UNSPACED.test(character) && !/\p{sc=Inherited}/u.test(character) ? "u" : name;
+}

@@ -1,0 +1,129 @@
+/** Cuts a merged text into the stretches that both sides have edited, and reads the words of each in four ways. */
+import { splitWords } from "./split-words.ts";
+
+/** The readings of a text, as bits: before both edits, after each of them, and after the merge. */
+export const BASE = 1;
+export const ONE = 2;
+export const OTHER = 4;
+export const MERGED = 8;
+const ALL = BASE | ONE | OTHER | MERGED;
+
+/** Adjacent characters that the same readings show. */
+export interface Run {
+  readonly text: string;
+  readonly views: number;
+}
+
+/** Some characters of a text. Offsets count the UTF-16 units of all runs, including the deleted ones. */
+export interface Reading {
+  readonly text: string;
+  readonly offsets: readonly number[];
+}
+
+/** The characters between two separators or words that neither side has touched. */
+export interface Stretch {
+  readonly offsets: readonly number[];
+  /** The words of each reading. A word that several readings have unchanged is the same object in each. */
+  readonly words: ReadonlyMap<number, readonly Reading[]>;
+}
+
+const SPACE = /[^\S\u00A0\u2009\u202F]/;
+
+export class MergedText {
+  readonly #text: string;
+  readonly #views: Uint8Array;
+
+  constructor(runs: readonly Run[]) {
+    this.#text = runs.map(({ text }) => text).join("");
+    this.#views = new Uint8Array(this.#text.length);
+    let start = 0;
+    for (const { text, views } of runs) {
+      this.#views.fill(views, start, start + text.length);
+      start += text.length;
+    }
+  }
+
+  shows(view: number, offset: number): boolean {
+    return (this.#views[offset]! & view) !== 0;
+  }
+
+  /** The characters among `offsets` that a reading shows. */
+  read(view: number, offsets: readonly number[]): Reading {
+    const shown = offsets.filter((offset) => this.shows(view, offset));
+    return { text: shown.map((offset) => this.#text[offset]).join(""), offsets: shown };
+  }
+
+  /** Only text near the edits of both sides is cut into words, so a long text costs little. */
+  *stretches(): Generator<Stretch> {
+    const isSpace = (offset: number): boolean => this.#views[offset] === ALL && SPACE.test(this.#text[offset]!);
+    for (let next = 0; next < this.#text.length; next++) {
+      if (!this.#isChangedBy(ONE, next)) continue;
+      let start = next;
+      while (start > 0 && !isSpace(start - 1)) start--;
+      const offsets: number[] = [];
+      for (next = start; next < this.#text.length && !isSpace(next); next++)
+        if (this.#views[next] !== 0) offsets.push(next);
+      if (this.#isChangedByBoth(offsets)) yield* this.#stretchesIn(offsets);
+    }
+  }
+
+  #stretchesIn(offsets: readonly number[]): Stretch[] {
+    const readings = this.#wordsIn(offsets);
+    const counts = Map.groupBy([...readings.values()].flat(), (word) => word);
+    const inChangedWords = new Set(
+      [...counts].flatMap(([word, { length }]) => (length < readings.size ? word.offsets : [])),
+    );
+    const parts: number[][] = [[]];
+    const partAt = new Map<number, number[]>();
+    for (const offset of offsets) {
+      if (this.#views[offset] === ALL && !inChangedWords.has(offset)) parts.push([]);
+      else {
+        parts.at(-1)!.push(offset);
+        partAt.set(offset, parts.at(-1)!);
+      }
+    }
+    const byPart = [...readings].map(([view, words]) => ({
+      view,
+      words: Map.groupBy(words, (word) => partAt.get(word.offsets[0]!)),
+    }));
+    return parts
+      .filter((part) => this.#isChangedByBoth(part))
+      .map((part) => ({
+        offsets: part,
+        words: new Map(byPart.map(({ view, words }) => [view, words.get(part) ?? []])),
+      }));
+  }
+
+  /** A list stays a list, even if an edit makes it look like one number, as from "7,12,300" to "7,120,300". */
+  #wordsIn(offsets: readonly number[]): Map<number, Reading[]> {
+    const base = this.read(BASE, offsets);
+    const spans = splitWords(base.text);
+    const listCommas = new Set(
+      spans.flatMap(({ end }, at) =>
+        base.text[end] === "," && spans[at + 1]?.start === end + 1 ? base.offsets[end]! : [],
+      ),
+    );
+    const known = new Map<string, Reading>();
+    const wordsOf = (view: number): Reading[] => {
+      const shown = this.read(view, offsets);
+      const text = shown.text.replaceAll(",", (comma, at: number) =>
+        listCommas.has(shown.offsets[at]!) ? " " : comma,
+      );
+      return splitWords(text, (at) => this.#views[shown.offsets[at]!] !== ALL).map(({ start, end }) => {
+        const word = { text: text.slice(start, end), offsets: shown.offsets.slice(start, end) };
+        const key = word.offsets.join();
+        if (!known.has(key)) known.set(key, word);
+        return known.get(key)!;
+      });
+    };
+    return new Map([BASE, ONE, OTHER, MERGED].map((view) => [view, wordsOf(view)]));
+  }
+
+  #isChangedByBoth(offsets: readonly number[]): boolean {
+    return [ONE, OTHER].every((side) => offsets.some((offset) => this.#isChangedBy(side, offset)));
+  }
+
+  #isChangedBy(side: number, offset: number): boolean {
+    return this.shows(side, offset) !== this.shows(BASE, offset);
+  }
+}
