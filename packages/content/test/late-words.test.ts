@@ -36,7 +36,7 @@ it("[EDT301] a write keeps only the deletions in its blocks, and none beyond the
   const deletions = new AuthorDeletions(range(0, 1), range(10, 4 * KEPT_RANGES_MAX));
   const remove = (...ranges) => deletions.note({ inserted: [], deletes: [{ client: 1, ranges }] });
   remove(2, 4, 8, 11);
-  expect(deletions.known.alone).toEqual(range(10, 1));
+  expect(deletions.known.deleted).toEqual(range(10, 1));
   for (let count = 1; count < KEPT_RANGES_MAX; count++) remove(10 + 2 * count, 11 + 2 * count);
   expect(deletions.size).toBe(KEPT_RANGES_MAX);
   remove(3 * KEPT_RANGES_MAX, 3 * KEPT_RANGES_MAX + 1);

@@ -10,10 +10,7 @@ import type { IdSet } from "../model/id-sets.ts";
 import type { IdRange } from "../model/items.ts";
 
 export interface KnownDeletions {
-  /** What clients have deleted in an update that also inserts something. */
-  readonly withTyping: IdSet;
-  /** What they have deleted in an update of its own, as Backspace does. */
-  readonly alone: IdSet;
+  readonly deleted: IdSet;
   /** What clients have sent after they had received the write. They list all of its blocks, which hides their deletions. */
   readonly lacking: IdSet;
 }
@@ -24,7 +21,7 @@ const NONE = idSetOf([]);
 
 export class AuthorDeletions {
   /** Undefined once there have been too many. */
-  known: KnownDeletions | undefined = { withTyping: NONE, alone: NONE, lacking: NONE };
+  known: KnownDeletions | undefined = { deleted: NONE, lacking: NONE };
   /** The number of ranges in `known`. */
   size = 0;
   readonly shown: IdSet;
@@ -41,8 +38,7 @@ export class AuthorDeletions {
     const deleted = decode(deletes);
     if (this.isAware(deleted)) {
       if (inserted.length > 0) this.#add(this.known, "lacking", idSetOf(inserted));
-    } else if (overlaps(this.shown, deleted))
-      this.#add(this.known, inserted.length > 0 ? "withTyping" : "alone", intersection(this.shown, deleted));
+    } else if (overlaps(this.shown, deleted)) this.#add(this.known, "deleted", intersection(this.shown, deleted));
   }
 
   /** Whether the sender of these deletions has received the write. */

@@ -89,7 +89,8 @@ class Planner {
       else this.#carryChildren(type, copy, this.#edits.unitsOf(theirs));
     }
     this.#keepStranded();
-    if (late?.added.clients.size === 0) throw staleBase("all late edits must stay conflicts");
+    if (late?.added.clients.size === 0 && this.#edits.deleted.length === 0)
+      throw staleBase("all late edits must stay conflicts");
   }
 
   /** Where a unit of the base is after the write, unless the write has dropped it. */

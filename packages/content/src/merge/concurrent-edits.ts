@@ -9,7 +9,7 @@ import { canonicalJson } from "../model/nodes.ts";
 import { formatsAfter, unitsOf } from "../model/units.ts";
 import type { Formats, Unit } from "../model/units.ts";
 import { judgeWords } from "./late-words.ts";
-import type { LateWords, Role } from "./late-words.ts";
+import type { Role } from "./late-words.ts";
 import type { LateContent } from "./removed-content.ts";
 
 /** A unit of the current document, and how it differs from the base. */
@@ -77,11 +77,11 @@ export class ConcurrentEdits {
     }
     this.currentDeletions = Y.createDeleteSetFromStructStore(current.store);
     const written = idSetOf([...base.sv].map(([client, length]) => ({ id: Y.createID(client, 0), length })));
-    const { joined, safe } = this.#judge([...hosts]);
+    const joined = this.#joinedIn([...hosts]);
     this.#withheld = joined;
     let deleted = isRepeat ? idSetOf([]) : this.currentDeletions;
     if (isRepeat && late !== undefined) {
-      deleted = difference(union(late.deleted, intersection(late.deletedAlone, safe)), joined);
+      deleted = difference(late.deleted, joined);
       late.added = difference(late.added, joined);
     }
     this.deleted = rangesOf(difference(intersection(deleted, written), base.ds));
@@ -136,15 +136,15 @@ export class ConcurrentEdits {
     return units;
   }
 
-  /** Judges the words of removed texts and arrays that have new content. */
-  #judge(types: readonly SharedType[]): LateWords {
+  /** The words of removed texts and arrays in which new content may have replaced something. */
+  #joinedIn(types: readonly SharedType[]): IdSet {
     const { current, late } = this.states;
     const sequences = types.map((type) => [...unitsOf(type, ({ countable }) => countable)]);
-    const { joined, safe } = judgeWords(sequences, (unit) => this.#roleOf(unit));
+    const { joined } = judgeWords(sequences, (unit) => this.#roleOf(unit));
     const items = rangesOf(joined).flatMap((range) => [...itemsIn(current, range)]);
     // The id of a copy depends on what precedes it, and a client's retry has no guard against copying typing twice.
     const others = late === undefined ? [...new Set(items.map(({ parent }) => (parent as SharedType)._item!))] : items;
-    return { joined: union(joined, idSetOf(descendantsOf(others))), safe };
+    return union(joined, idSetOf(descendantsOf(others)));
   }
 
   #roleOf({ item, id }: Unit): Role | undefined {

@@ -51,8 +51,6 @@ export interface LateContent {
   readonly units: IdSet;
   /** What the authors have deleted. */
   readonly deleted: IdSet;
-  /** What they have deleted without typing in the same update. It counts only in a word that has typing too. */
-  readonly deletedAlone: IdSet;
   roleOf(id: Y.ID): Role | undefined;
 }
 
@@ -94,7 +92,7 @@ export function restoreBlocks(
 ): RestoredBlocks | undefined {
   const blockIds = decodeIdSet(ids.blocks);
   const older = decodeIdSet(ids.inside);
-  const { resolved = NONE, deletions: known } = remembered ?? {};
+  const resolved = remembered?.resolved ?? NONE;
   const doc = loadDoc([...earlier, ...later.map(withoutDeletions)], new Uint8Array(), { gc: false });
   const blocks = rangesOf(blockIds).flatMap((range) => [...itemsIn(doc, range)]);
   const items = descendantsOf(blocks);
@@ -105,12 +103,10 @@ export function restoreBlocks(
   if (logged === undefined) return undefined;
   const { byAuthors, byAware, bare } = logged;
   const added = difference(live, union(older, resolved, byAuthors));
-  // An element can be deleted only together with its content, which is in other words.
-  const deletedAlone = difference(known?.alone ?? NONE, idSetOf(items.filter((item) => typeIn(item) !== undefined)));
   const roleOf = (id: Y.ID): Role | undefined => {
     const isIn = (...sets: IdSet[]): boolean => sets.some((set) => Y.isDeleted(set, id));
     if (!isIn(live)) return undefined;
-    if (isIn(older)) return isIn(byAuthors, deletedAlone) ? "removed" : "kept";
+    if (isIn(older)) return isIn(byAuthors) ? "removed" : "kept";
     if (isIn(added) || !isIn(byAuthors, byAware)) return isIn(bare) ? "bare" : "complete";
     // A client that has received the write lists late content as deleted too, so its copy is never removed.
     return isIn(resolved) ? "doubtful" : undefined;
@@ -123,7 +119,6 @@ export function restoreBlocks(
       added,
       units: intersection(added, countable),
       deleted: intersection(byAuthors, live),
-      deletedAlone,
       roleOf,
     },
     toMerge(whole) {
@@ -146,7 +141,7 @@ function readDeletions(
   remembered: Remembered | undefined,
 ): Record<"byAuthors" | "byAware" | "bare", IdSet> | undefined {
   const known = remembered?.deletions;
-  const unaware = [known?.withTyping ?? NONE];
+  const unaware = [known?.deleted ?? NONE];
   const lacking = [known?.lacking ?? NONE];
   const aware: IdSet[] = [];
   let removed: IdSet | undefined;

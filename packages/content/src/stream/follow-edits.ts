@@ -132,7 +132,7 @@ export class EditFollower implements EditListener {
   #roleOf({ deletions: { known, shown }, waiting }: Removed, id: Y.ID): Role | undefined {
     const isIn = (...sets: IdSet[]): boolean => sets.some((set) => Y.isDeleted(set, id));
     if (!this.#copies.has(keyOf(id)) && !waiting.has(keyOf(id))) return undefined;
-    if (known !== undefined && isIn(known.withTyping, known.alone)) return "removed";
+    if (known !== undefined && isIn(known.deleted)) return "removed";
     if (isIn(this.#listed)) return "doubtful";
     if (isIn(shown)) return "kept";
     return known !== undefined && isIn(this.#sent) && !isIn(known.lacking) ? "complete" : "bare";

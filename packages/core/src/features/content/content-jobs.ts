@@ -200,13 +200,15 @@ function carry(
   const local = new Set(since.later.flatMap(({ source, update }) => (source === "local" ? [update] : [])));
   const { resolved } = readRecorded(store, name);
   const restored = restoreBlocks(ids, since.earlier, later, { resolved, local, deletions });
-  if (restored === undefined || restored.late.added.clients.size === 0) return undefined;
+  if (restored === undefined) return undefined;
+  const hasTyping = restored.late.added.clients.size > 0;
+  if (!hasTyping && restored.late.deleted.clients.size === 0) return undefined;
   const current = { ...readCurrent(store, name), parts: [...since.earlier, ...later] };
   const repeated = unlessRefused(() =>
     prepare(name, request, current, readBase(store, name, request.base!, current), restored.late),
   );
   const merged = repeated?.changed === true ? restored.toMerge(repeated.update!) : undefined;
-  if (merged === undefined && repeated?.changed !== false) return undefined;
+  if (merged === undefined && !(hasTyping && repeated?.changed === false)) return undefined;
   return { edit: merged && { ...merged, incarnation }, resolution: resolve(store, name, restored.late.added) };
 }
 

@@ -1,8 +1,9 @@
 /**
- * Merges typing that arrives inside a block after a write has moved or deleted it, such as typing from an offline tab.
+ * Merges edits that arrive inside a block after a write has moved or deleted it, such as typing from an offline tab.
  *
- * The search for conflicts finds such typing. While the peer that made the write remembers the request, it repeats the
- * write, which carries the typing to the block's copy and resolves the conflict. Repeating it twice changes nothing.
+ * The search for conflicts finds such typing. A deletion there changes nothing, so it is noticed as its client sends it.
+ * While the peer that made the write remembers the request, it repeats the write, which carries the edits to the block's
+ * copy and resolves their conflicts. Repeating it twice changes nothing.
  */
 import { AuthorDeletions, decodeIdSet, intersection } from "@yarrow/content";
 import type { Actor, Replica } from "@yarrow/replica";
@@ -24,6 +25,8 @@ interface LateEditsParts {
   readonly replica: Pick<Replica, "watchEdits">;
   readonly writer: Writer;
   readonly large: LargeWork;
+  /** Must lead to a call of `carryDeletions`. */
+  readonly onLateDeletion: (name: string) => void;
 }
 
 interface Remembered {
@@ -36,6 +39,8 @@ export class LateEdits {
   readonly #parts: LateEditsParts;
   readonly #run: RunTask<typeof TASKS>;
   readonly #removals: Cache<Removal, Remembered>;
+  /** The writes whose blocks have deletions that they have not been repeated for, by the name of their document. */
+  readonly #due = new Map<string, Set<Removal>>();
 
   constructor(parts: LateEditsParts, run: RunTask<typeof TASKS>) {
     this.#parts = parts;
@@ -60,9 +65,20 @@ export class LateEdits {
   /** `containers` are the encoded ids of the types around hidden content. Resolves to whether any was merged. */
   async carry(name: string, containers: string): Promise<boolean> {
     const reached = decodeIdSet(containers);
-    const removals = [...this.#removals.entries()].filter(
-      ([removal]) => removal.name === name && intersection(decodeIdSet(removal.ids.blocks), reached).clients.size > 0,
+    return this.#repeatAll(
+      (removal) => removal.name === name && intersection(decodeIdSet(removal.ids.blocks), reached).clients.size > 0,
     );
+  }
+
+  /** Applies what this peer's clients have deleted in removed blocks to their copies. */
+  async carryDeletions(name: string): Promise<void> {
+    const due = this.#due.get(name);
+    this.#due.delete(name);
+    if (due !== undefined) await this.#repeatAll((removal) => due.has(removal));
+  }
+
+  async #repeatAll(selects: (removal: Removal) => boolean): Promise<boolean> {
+    const removals = [...this.#removals.entries()].filter(([removal]) => selects(removal));
     let hasMerged = false;
     for (const entry of removals) if (await this.#repeat(...entry).catch(unlessRefused)) hasMerged = true;
     return hasMerged;
@@ -71,11 +87,19 @@ export class LateEdits {
   #keep(removal: Removal, by: Actor, deletions: AuthorDeletions): void {
     const ranges = deletions.size;
     const unwatch = this.#parts.replica.watchEdits(removal.name, (edit) => {
+      const before = deletions.known?.deleted;
       deletions.note(edit);
+      if (deletions.known?.deleted !== before) this.#noteDeletion(removal);
       if (deletions.size !== ranges && this.#removals.peek(removal) !== undefined) this.#keep(removal, by, deletions);
     });
     const size = sizeOf(removal) + ranges * RANGE_CHARACTERS;
     if (!this.#removals.set(removal, { by, deletions, unwatch }, size)) unwatch();
+  }
+
+  #noteDeletion(removal: Removal): void {
+    const { name } = removal;
+    this.#due.set(name, (this.#due.get(name) ?? new Set<Removal>()).add(removal));
+    this.#parts.onLateDeletion(name);
   }
 
   #repeat(removal: Removal, { by, deletions }: Remembered): Promise<boolean> {

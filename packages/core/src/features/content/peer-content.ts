@@ -27,6 +27,7 @@ export interface PeerContentParts extends SmallWritesParts {
   readonly replica: Pick<Replica, "watchEdits">;
   readonly writer: Writer;
   readonly large: LargeWork;
+  readonly onLateDeletion: (name: string) => void;
   /** The configured schema specification as JSON text. */
   readonly editorSchema: string | undefined;
   readonly ignoreConflicts: readonly string[];

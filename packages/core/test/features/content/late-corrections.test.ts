@@ -86,11 +86,6 @@ describe.each(["write", "stream"])("after a %s has replaced a block", LONG, (by)
     ["a correction in one update", atOnce(CORRECTION), "Give 25 mg until Monday."],
     ["a correction key by key", CORRECTION, "Give 25 mg until Monday."],
     ["a plural", keys("Monday", "", "s"), "Give 10 mg until Mondays."],
-    [
-      "a word, but no earlier removal",
-      [...keys("Give ", "1", ""), ...keys("until", "", " a")],
-      "Give 10 mg until a Monday.",
-    ],
   ])("[EDT301] that peer merges %s", async (_what, edits, expected) => {
     const { change, send, result } = await start(by);
     await change();
@@ -123,6 +118,26 @@ describe.each(["write", "stream"])("after a %s has replaced a block", LONG, (by)
   });
 });
 
+describe("a deletion without typing in a block that a write has replaced", () => {
+  const elsewhere = (doc) => doc.getXmlFragment("default").get(0).get(0).insert(0, "Now ");
+
+  it.each([
+    ["one Backspace", keys("Give 1", "0", ""), "Give 1 mg until Monday."],
+    ["a word, key by key", keys("mg ", "until ", ""), "Give 10 mg Monday."],
+    ["a word, with typing in another block", atOnce(keys("mg ", "until ", ""), elsewhere), "Give 10 mg Monday."],
+    [
+      "a digit, before a new word",
+      [...keys("Give ", "1", ""), ...keys("until", "", " a")],
+      "Give 0 mg until a Monday.",
+    ],
+  ])("[CNT100] is applied by the peer of the write: %s", async (_what, edits, expected) => {
+    const { change, send, result } = await start();
+    await change();
+    await send(here, edits);
+    expect(await result()).toEqual([expected, []]);
+  });
+});
+
 it("[EDT301] a tab that returns to an old page gets its correction merged, and its delete set is not logged", async () => {
   const { name, change, result } = await start();
   const tab = await connectSynced(here.url, name);
@@ -152,7 +167,7 @@ it("[EDT301] a deletion that changes nothing leaves no trace in the history or i
   await settle(here, there);
   const state = async () => [await here.history(name), here.documents({ prefix: name }), await here.versions(name)];
   const before = await state();
-  await send(here, keys("Give ", "10", ""));
+  await send(there, keys("Give ", "10", ""));
   expect(await state()).toEqual(before);
 });
 
