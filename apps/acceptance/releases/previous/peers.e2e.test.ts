@@ -1,4 +1,5 @@
 /** Real daemons of the previous release in one cluster with those of the working tree. */
+import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { loadPrevious } from "@yarrow/client/test/previous-release.ts";
 import { until } from "@yarrow/core/test/peers.ts";
@@ -58,6 +59,13 @@ describe.for([
     }
   });
 
+  it("[REL81] a write of text crosses a link", async () => {
+    const [writer, reader] = await startPair([], []);
+    await writer.request("PUT", "/documents/note?format=text", "Give 10 mg.");
+    await expect.poll(() => reader.request("GET", "/documents/note?format=text")).toBe("Give 10 mg.");
+    expect(await reader.yarrow("status")).toMatchObject({ problems: [] });
+  });
+
   it("[HND25] a demotion is confirmed, and the demoted peer then follows", async () => {
     const [writer, standby] = await startPair([], ["--role", "follower"]);
     await workAlone(writer, standby);
@@ -80,22 +88,34 @@ describe.for([
   });
 });
 
-it("[STO38] a folder that is rolled back and upgraded again needs no repair, and keeps its settings", async () => {
+it("[STO410] the previous release refuses an upgraded folder, and leaves it as it was", async () => {
   const site = await Site.create(cluster);
-  await site.start("current", "--history", "30d");
+  await site.start("previous");
   await write(site, { name: "orders/1", value: { paid: true } });
-  // Only a peer that has neighbours looks for damage when it starts.
-  const neighbour = await Site.create(cluster);
-  await neighbour.start("current", "--peer", site.url);
-  await neighbour.yarrow(...EQUAL);
   await site.stop();
-  await site.start("previous", "--history", "30d");
+  await site.start("current", "--history", "30d");
   await write(site, { name: "orders/2", value: { paid: false } });
   await site.stop();
+  expect(await site.failToStart("previous")).toContain("has schema 2");
   await site.start("current");
   await site.logged("a setting was left out");
   expect(await site.yarrow("status")).toMatchObject({ problems: [] });
   expect(await site.records("orders/")).toEqual({ "orders/1": { paid: true }, "orders/2": { paid: false } });
+});
+
+it.for([
+  ["previous", "current", "starting from a copy"],
+  ["current", "previous", "it has another schema"],
+])("[STO411] a database transfer from the %s release to the %s one logs: %s", async ([from, to, outcome]) => {
+  const [giver, receiver] = [await Site.create(cluster), await Site.create(cluster)];
+  await giver.start(from, "--database-transfer");
+  await write(giver, { name: "orders/1", value: { paid: true } });
+  await receiver.start(to, "--database-transfer", "--ephemeral", "2m", "--peer", giver.url);
+  await receiver.logged(outcome);
+  await receiver.yarrow(...EQUAL);
+  expect(await receiver.records("orders/")).toEqual({ "orders/1": { paid: true } });
+  const { schema } = await receiver.yarrow("backup", join(bench.folder, `${to}.backup`));
+  expect(schema).toBe(to === "current" ? 1002 : 1001);
 });
 
 it("[API29] today's command appends to the root body at a peer of the previous release", async () => {

@@ -116,7 +116,9 @@ export class TransferGiver {
       return "it does not know this peer as an authenticated writer";
     if (!options.databaseTransfer) return "it runs without --database-transfer";
     if (options.metered) return "its links are metered";
-    if (request.version !== TRANSFER_VERSION || request.schema !== SCHEMA_NEWEST) return "it has another schema";
+    const { version, schema, schemaMax = schema } = request;
+    const takesOurs = schema <= SCHEMA_NEWEST && SCHEMA_NEWEST <= schemaMax;
+    if (version !== TRANSFER_VERSION || !takesOurs) return "it has another schema";
     if (request.keepsDeleted !== replica.config.keepDeleted > 0) return "it has another value of --keep-deleted";
     const { clusterId, role, paused } = store.syncs.peek(() => replica.status(clock()));
     if (role !== "writer") return "it is a follower";

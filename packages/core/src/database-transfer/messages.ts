@@ -15,7 +15,9 @@ export interface TransferRequest {
   readonly version: number;
   /** Undefined if the receiver joins the first cluster that it reaches. */
   readonly clusterId: string | undefined;
+  /** The oldest and the newest schema version that the receiver takes. */
   readonly schema: number;
+  readonly schemaMax?: number;
   readonly keepsDeleted: boolean;
   readonly wantsProjection: boolean;
 }
@@ -40,6 +42,7 @@ export function requestUrl(address: string, request: TransferRequest): string {
   url.searchParams.set(VERSION_PARAMETER, String(request.version));
   if (request.clusterId !== undefined) url.searchParams.set("cluster", request.clusterId);
   url.searchParams.set("schema", String(request.schema));
+  if (request.schemaMax !== undefined) url.searchParams.set("schema-max", String(request.schemaMax));
   url.searchParams.set("keep-deleted", String(request.keepsDeleted));
   url.searchParams.set("projection", String(request.wantsProjection));
   return url.href;
@@ -53,6 +56,7 @@ export function readRequest(upgrade: IncomingMessage): TransferRequest | undefin
     version: Number(search.get(VERSION_PARAMETER)),
     clusterId: search.get("cluster") ?? undefined,
     schema: Number(search.get("schema")),
+    schemaMax: Number(search.get("schema-max") ?? search.get("schema")),
     keepsDeleted: search.get("keep-deleted") === "true",
     wantsProjection: search.get("projection") === "true",
   };

@@ -26,10 +26,16 @@ export const MIGRATIONS: readonly Migration[] = [
       return "done";
     },
   },
+  // A log segment may have `unseen`. Earlier rows stay valid, but a program without this version would take such a
+  // segment for damage.
+  { version: 2, run: () => "done" },
 ];
 
 /** The schema version that this release writes. */
 export const SCHEMA_NEWEST = MIGRATIONS.at(-1)?.version ?? 0;
+
+/** The oldest version whose tables and rows need no change. A database transfer gives such a copy the newest one. */
+export const SCHEMA_SAME_TABLES = 1;
 
 /**
  * Added to the stored schema version of a folder that uses authentication or membership. Repairs and restores read this

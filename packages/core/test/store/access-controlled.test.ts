@@ -14,21 +14,21 @@ function schemaOf(folder) {
 }
 
 it(
-  "[STO70] a folder stays at schema 1 until it uses authentication, and then it and its restores have schema 1001",
+  "[STO70] a folder stays at schema 2 until it uses authentication, and then it and its restores have schema 1002",
   LONG,
   async () => {
     const [data, work] = [temporaryFolder(), temporaryFolder()];
     await (await startPeer({ data })).close();
-    expect(schemaOf(data)).toBe("1");
+    expect(schemaOf(data)).toBe("2");
     await (await startPeer({ data, authorize: () => undefined })).close();
-    expect(schemaOf(data)).toBe("1001");
+    expect(schemaOf(data)).toBe("1002");
     const peer = await startPeer({ data });
     const file = join(work, "backup");
     const { takenMs, schema } = await peer.backup(file);
     await peer.close();
-    expect([schemaOf(data), schema]).toEqual(["1001", 1001]);
+    expect([schemaOf(data), schema]).toEqual(["1002", 1002]);
     await restoreBackup(file, join(work, "whole"));
     await restorePast(file, join(work, "past"), { at: takenMs });
-    expect([schemaOf(join(work, "whole")), schemaOf(join(work, "past"))]).toEqual(["1001", "1001"]);
+    expect([schemaOf(join(work, "whole")), schemaOf(join(work, "past"))]).toEqual(["1002", "1002"]);
   },
 );

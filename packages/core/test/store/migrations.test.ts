@@ -88,6 +88,20 @@ test("a migration keeps the mark of an access-controlled folder", () => {
   expect(() => migrate(database, "folder", [first])).toThrow("schema 2");
 });
 
+test.each([
+  ["1", "2"],
+  ["1001", "1002"],
+])("[STO410] a folder of schema %s gets schema %s, and keeps its rows", (before, after) => {
+  const database = new Database(":memory:");
+  migrate(database, "folder", MIGRATIONS.slice(0, 1));
+  database.prepare("UPDATE meta SET value = ? WHERE key = 'schema_version'").run(before);
+  database.exec("INSERT INTO update_log VALUES (1, 1, 1, 1, 1, x'0000020000')");
+  migrate(database, "folder");
+  expect(database.prepare("SELECT value FROM meta WHERE key = 'schema_version'").pluck().get()).toBe(after);
+  expect(database.prepare("SELECT hex(segments) FROM update_log").pluck().all()).toEqual(["0000020000"]);
+  expect(() => migrate(database, "folder", MIGRATIONS.slice(0, 1))).toThrow("schema 2");
+});
+
 test("the versions of this release count up from 1, and a fresh folder has the last", () => {
   expect(MIGRATIONS.map((migration) => migration.version)).toEqual(MIGRATIONS.map((_, i) => i + 1));
   const folder = makeTemporaryFolder();

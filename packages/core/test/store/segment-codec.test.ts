@@ -27,6 +27,17 @@ test("the bytes of a row are pinned: a change of them is a change of the schema"
   expect(encodeSegments(segments).toString("hex")).toBe(`000002000002036164618201${"ee".repeat(130)}`);
 });
 
+test("[STO410] what a sender lacked follows its update, and must be whole", () => {
+  const segments: LogSegment[] = [
+    { source: "broadcast", principal: "", update: Uint8Array.of(0, 0), unseen: Uint8Array.of(0xaa, 0xbb) },
+    { source: "local", principal: "", update: Uint8Array.of(0, 0) },
+  ];
+  const bytes = encodeSegments(segments);
+  expect(bytes.toString("hex")).toBe("810002000002aabb0000020000");
+  expect(plain(decodeSegments(bytes))).toEqual(plain(segments));
+  for (const length of [5, 6, 7]) expect(decodeSegments(bytes.subarray(0, length))).toBeUndefined();
+});
+
 test("truncated bytes, and bytes without a source, are rejected", () => {
   const bytes = encodeSegments(SEGMENTS.slice(1, 3));
   const whole = [0, 1 + 1 + 8 + 1 + 127, bytes.length];
