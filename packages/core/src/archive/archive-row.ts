@@ -16,6 +16,8 @@ export interface ArchiveRow {
   readonly fence: Uint8Array;
   /** A Yjs update in V1 encoding. Empty if the row only records the incarnation. */
   readonly update: Uint8Array;
+  /** The peer that has accepted it while it was cut off. Only its first object says so, and no merged one. */
+  readonly cutOffPeer?: string;
 }
 
 const NOTHING = new Uint8Array(0);

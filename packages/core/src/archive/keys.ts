@@ -38,6 +38,8 @@ export const REPLACED_KEPT_MS = 5 * 60_000;
 const TRACKED = "_m";
 /** Precedes `TRACKED` in the key of a log object that a merge has filled. */
 const FULL = "_f";
+/** Takes the place of `FULL` if the object has the writer's own changes, and the writer had lost all its links. */
+const CUT_OFF = "_c";
 /** Ends the key of a marker that retention has written. It parses as part of PEER. */
 const RETAINED = "_r";
 export const NAME_HASH_DIGITS = 32;
@@ -101,14 +103,14 @@ export class KeyMaker {
   }
 
   /** Returns the key for a log object with these rows. */
-  log(rows: readonly ArchiveRow[], isFull = false): string {
+  log(rows: readonly ArchiveRow[], isFull = false, isCutOff = false): string {
     const [oldestMs, newestMs] = rows.reduce(
       ([oldest, newest], { arrivedMs }) => [Math.min(oldest, arrivedMs), Math.max(newest, arrivedMs)],
       [Infinity, 0],
     );
     const keys = rows.map(({ key }) => key.slice(0, RANGE_DIGITS));
     const [first, last] = [keys.reduce((a, b) => (a < b ? a : b)), keys.reduce((a, b) => (a > b ? a : b))];
-    const own = this.#own(isFull ? FULL : "");
+    const own = this.#own(isFull ? FULL : isCutOff ? CUT_OFF : "");
     return `log/${digits(this.#now())}-${digits(oldestMs)}-${digits(newestMs)}-${own}-${first}-${last}`;
   }
 
@@ -202,6 +204,11 @@ export function readManifestKey(key: string): number | undefined {
 /** Whether an object's writer records its uploads and merges in manifests. */
 export function isTracked(key: string): boolean {
   return key.includes(`${TRACKED}-`);
+}
+
+/** The peer that has written a log object while it was cut off. Undefined for any other key. */
+export function cutOffPeerOf(key: string): string | undefined {
+  return key.includes(`${CUT_OFF}${TRACKED}-`) ? readLogKey(key, 0)?.peer : undefined;
 }
 
 /** Whether retention wrote a marker of the earliest time, and so may have deleted what came before. */

@@ -4,7 +4,7 @@
  */
 import { abortWith } from "@yarrow/client/wire";
 import { REPLICA_DEFAULTS } from "@yarrow/replica";
-import type { ReplicaConfig, Store } from "@yarrow/replica";
+import type { Fact, LinkId, ReplicaConfig, Store } from "@yarrow/replica";
 import { sleep } from "../base/time/background.ts";
 import type { Delays } from "../base/time/delays.ts";
 import { messageOf } from "../base/errors/error-message.ts";
@@ -73,6 +73,8 @@ export function joinArchiveThread(
 export class PeerArchive {
   readonly #parts: PeerArchiveParts;
   readonly #logVersion = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+  readonly #cutOff = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+  readonly #links = new Set<LinkId>();
   #problems: Problems | undefined;
   #tenancy: Tenancy<ArchiveCommand> | undefined;
   readonly #restart: Deadline;
@@ -105,6 +107,12 @@ export class PeerArchive {
   committed(sequence: number): void {
     this.#committed = sequence;
     Atomics.store(this.#logVersion, 0, sequence);
+  }
+
+  observe(fact: Fact): void {
+    if (fact.kind === "link-up") this.#links.add(fact.link);
+    else if (fact.kind !== "link-down" || !this.#links.delete(fact.link)) return;
+    Atomics.store(this.#cutOff, 0, this.#links.size === 0 ? 1 : 0);
   }
 
   get status(): ArchiveStatus {
@@ -217,7 +225,14 @@ export class PeerArchive {
     const { historyMs = REPLICA_DEFAULTS.historyMs } = config;
     const onReport = (report: ArchiveReport): void => this.#onReport(report);
     try {
-      const setup = { ...options, folder, historyMs, logVersion: this.#logVersion, delays: delays.archive };
+      const setup = {
+        ...options,
+        folder,
+        historyMs,
+        logVersion: this.#logVersion,
+        cutOff: this.#cutOff,
+        delays: delays.archive,
+      };
       this.#tenancy = joinArchiveThread(authorities, setup, onReport);
       if (isFolder(options)) void this.#tenancy.ended.then(reserveArchiveSyncs());
       void this.#tenancy.ended.then(({ failure }) => this.#ended(failure));

@@ -5,6 +5,7 @@ import type { ArchiveReader, KeyRange } from "./archive-reader.ts";
 import { compareRows } from "./archive-row.ts";
 import type { ArchiveRow } from "./archive-row.ts";
 import type { Run } from "./contents.ts";
+import { cutOffPeerOf } from "./keys.ts";
 import { forEachConcurrently } from "../base/concurrency/concurrently.ts";
 
 export interface ArchivedDocument {
@@ -31,6 +32,7 @@ interface Group extends ArchivedDocument {
 
 interface Source {
   readonly chunks: AsyncGenerator<ArchiveRow[]>;
+  readonly cutOffPeer: string | undefined;
   rows: ArchiveRow[];
 }
 
@@ -80,7 +82,11 @@ async function* mergeRuns(
   range: KeyRange,
 ): AsyncGenerator<{ readonly rows: ArchiveRow[]; readonly reached: DocumentKey | undefined }> {
   const chunkBytes = Math.min(CHUNK_BYTES_MAX, HELD_BYTES / runs.length);
-  let sources = runs.map((run): Source => ({ chunks: reader.read(run, range, chunkBytes), rows: [] }));
+  let sources = runs.map((run): Source => ({
+    chunks: reader.read(run, range, chunkBytes),
+    cutOffPeer: cutOffPeerOf(run[0]?.key ?? ""),
+    rows: [],
+  }));
   for (;;) {
     await forEachConcurrently(
       sources.filter(({ rows }) => rows.length === 0),
@@ -97,7 +103,9 @@ async function* mergeRuns(
 /** Leaves the source empty at the end of its run. */
 async function readOn(source: Source): Promise<void> {
   const next = await source.chunks.next();
-  if (next.done !== true) source.rows = next.value;
+  if (next.done === true) return;
+  const { cutOffPeer } = source;
+  source.rows = cutOffPeer === undefined ? next.value : next.value.map((row) => ({ ...row, cutOffPeer }));
 }
 
 function takeThrough(source: Source, limit: ArchiveRow): ArchiveRow[] {
