@@ -4,6 +4,7 @@ import type { DocumentHeader } from "./decode-fields.ts";
 import { documentHeader, flag } from "./decode-fields.ts";
 import { YarrowError } from "./error.ts";
 import { BATCH_DOCUMENTS_MAX, DOCUMENT_BYTES_MAX, PRINCIPAL_BYTES_MAX, SEGMENTS_PER_MESSAGE_MAX } from "./limits.ts";
+import type { DocumentSummary } from "./message.ts";
 import { Reader } from "./reader.ts";
 import { DEMOTION_ROUND_MIN } from "./version.ts";
 
@@ -14,16 +15,16 @@ export interface PartialUpdate extends DocumentHeader {
   /** The size of the whole update. */
   readonly total: number;
   readonly bytes: Uint8Array;
+  /** That of a complete difference. */
+  readonly summary?: DocumentSummary | undefined;
 }
 
 /** Only the last update can be incomplete. Reading stops at the first byte that is missing or malformed. */
 export function decodePartial(beginning: Uint8Array): PartialUpdate[] {
   const updates: PartialUpdate[] = [];
-  try {
+  unlessMalformed(() => {
     for (const update of readUpdates(new Reader(beginning))) updates.push(update);
-  } catch (error) {
-    if (!(error instanceof YarrowError)) throw error;
-  }
+  });
   return updates;
 }
 
@@ -32,12 +33,10 @@ export function beginsDemotionReply(beginning: Uint8Array): boolean {
   const [code] = beginning;
   if (code !== TYPE_CODES.nodes && code !== TYPE_CODES.documents) return false;
   const reader = new Reader(beginning, 1);
-  try {
-    return reader.varUint() >= DEMOTION_ROUND_MIN && (code === TYPE_CODES.nodes || flag(reader));
-  } catch (error) {
-    if (error instanceof YarrowError) return false;
-    throw error;
-  }
+  return (
+    unlessMalformed(() => reader.varUint() >= DEMOTION_ROUND_MIN && (code === TYPE_CODES.nodes || flag(reader))) ===
+    true
+  );
 }
 
 function* readUpdates(reader: Reader): Generator<PartialUpdate> {
@@ -60,9 +59,21 @@ function* readUpdates(reader: Reader): Generator<PartialUpdate> {
     if (source === "documents") flag(reader);
     for (let left = reader.count(0, BATCH_DOCUMENTS_MAX * 2); left > 0; left--) {
       const ahead = new Reader(reader.bytes, reader.position);
-      yield readUpdate(ahead, source, documentHeader(ahead), 0);
-      decodeDifference(reader);
+      const update = readUpdate(ahead, source, documentHeader(ahead), 0);
+      const difference = unlessMalformed(() => decodeDifference(reader));
+      // An update counts as incomplete until the summary after it has arrived, which says what its sender lacked.
+      if (difference === undefined) return yield { ...update, bytes: update.bytes.subarray(0, update.total - 1) };
+      yield { ...update, summary: difference.summary };
     }
+  }
+}
+
+function unlessMalformed<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof YarrowError) return undefined;
+    throw error;
   }
 }
 

@@ -21,6 +21,12 @@ export const LINK_FRAME_BYTES = 256 * KIB;
 /** Hard limit on a frame between peers: one fragment or one batch, with headers. */
 export const LINK_FRAME_BYTES_MAX = 1 * MIB;
 
+/**
+ * Size of the state that a late update is broadcast with: about 2,000 writers or 6,000 separate deletions. Beyond it, the
+ * update is examined for joined words only at its own peer. Higher: each API write to such a document costs more traffic.
+ */
+export const BROADCAST_STATE_BYTES_MAX = 16 * 1024;
+
 /** Size of a reassembled message: one whole document and its metadata. */
 export const LINK_MESSAGE_BYTES_MAX = DOCUMENT_BYTES_MAX + 4 * MIB;
 

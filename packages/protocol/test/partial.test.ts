@@ -23,6 +23,14 @@ it.each<Message>([
   expect(decodePartial(encoded)).toMatchObject(updates.map((bytes) => ({ ...header, bytes, total: bytes.length })));
 });
 
+it("[CNF400] an update is complete only together with the summary that follows it", () => {
+  const encoded = encodeMessage({ ...SAMPLES.documents, documents });
+  const beginnings = Array.from(encoded, (_, last) => encoded.subarray(0, last + 1));
+  const complete = beginnings.flatMap(decodePartial).filter(({ bytes, total }) => bytes.length === total);
+  expect(complete.length).toBeGreaterThan(0);
+  for (const { summary } of complete) expect(summary).toEqual(documents[0].summary);
+});
+
 it.each([
   ["documents-ask", { mayPostpone: true }, "06"],
   ["stream-ask", { mayPostpone: true }, "06"],

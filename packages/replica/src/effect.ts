@@ -393,6 +393,8 @@ export type Fact =
       readonly isLive: boolean;
       readonly isProven?: boolean;
     }
+  /** A returning client may have deleted text in a block that was removed meanwhile. `update` has all its deletions. */
+  | { readonly kind: "late-deletions"; readonly name: string; readonly user: string; readonly update: Uint8Array }
   | { readonly kind: "store-full" }
   | { readonly kind: "store-recovered" }
   | { readonly kind: "link-up"; readonly link: LinkId; readonly peerId: PeerId; readonly url: string | undefined }

@@ -44,7 +44,8 @@ export async function importUpdate(
   } catch (cause) {
     throw invalid(name, `the data is not a Yjs update: ${messageOf(cause)}`, cause);
   }
-  const outcome = await writer.submit(name, { update: kept, incarnation: undefined, stateVector, sender }, options);
+  const edit = { update: kept, incarnation: undefined, stateVector, sender, basis: { kind: "import" } } as const;
+  const outcome = await writer.submit(name, edit, options);
   if (outcome.state === "saved") return outcome.token;
   throw new YarrowError("YARROW_DOCUMENT_DELETED", `${name}: ${outcome.detail}`, {
     hint: "The update has content from before the document was deleted. Import it under another name.",

@@ -4,7 +4,7 @@
  */
 import { YarrowError } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
-import type { Answer, Copies, Evict, Sender, SubscriberId, Transition } from "@yarrow/replica";
+import type { Answer, Basis, Copies, Evict, Sender, SubscriberId, Transition } from "@yarrow/replica";
 import { CopiesMissingError } from "./document-handle.ts";
 import type { HandleHost } from "./document-handle.ts";
 import { evictedError } from "./evicted.ts";
@@ -26,6 +26,8 @@ export interface Edit {
   readonly isStored?: boolean;
   /** The fingerprint of the state that the edit was computed from. On that state, it needs no search for conflicts. */
   readonly madeOn?: string | undefined;
+  /** What the author has seen, if the edit may change words. Changes that cross it are then examined. */
+  readonly basis?: Basis | undefined;
   /** A removed block may have had content that no editor could show, so `madeOn` then proves nothing to other peers. */
   readonly removesBlocks?: boolean | undefined;
   /** The sender has its content from a peer, so the edit never begins a different document. */
@@ -93,7 +95,7 @@ export class SingleEdit implements HandleLike {
   }
 
   answered(answer: Answer): void {
-    const { update, incarnation, sender } = this.#edit;
+    const { update, incarnation, sender, basis } = this.#edit;
     if (incarnation !== undefined && answer.incarnation !== incarnation) {
       return this.#leave({ state: "moved", detail: "the document was deleted or recreated in the meantime" });
     }
@@ -101,7 +103,16 @@ export class SingleEdit implements HandleLike {
     const { principal = "", expects, by } = this.#options;
     const { ownClient, wasSynced, isStored, madeOn, removesBlocks, isRepeat, isTrial, wantsTransition } = this.#edit;
     const rules = { ownClient, wasSynced, isStored, madeOn, removesBlocks, isRepeat, isTrial, wantsTransition };
-    const edit = { type: "edit", subscriber: this.#subscriber, update, by, principal, sender, ...rules } as const;
+    const edit = {
+      type: "edit",
+      subscriber: this.#subscriber,
+      update,
+      by,
+      principal,
+      sender,
+      basis,
+      ...rules,
+    } as const;
     this.#host.submit(expects === undefined ? edit : { ...edit, expects });
   }
 

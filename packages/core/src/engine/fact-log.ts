@@ -20,6 +20,7 @@ const LOG_ENTRIES: { readonly [K in Fact["kind"]]: LogEntry | undefined } = {
   committed: undefined,
   "reserved-created": undefined,
   merged: undefined,
+  "late-deletions": undefined,
   "reserved-changed": undefined,
   ended: undefined,
   unreachable: undefined,

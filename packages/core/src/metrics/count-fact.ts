@@ -98,6 +98,7 @@ export function countFact(to: Instruments, fact: Fact): void {
     case "erased":
     case "reserved-created":
     case "merged":
+    case "late-deletions":
     case "reserved-changed":
     case "ended":
     case "peer-named":

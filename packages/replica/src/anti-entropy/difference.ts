@@ -8,6 +8,7 @@ import type { Encoder } from "../catalog/encoder.ts";
 import type { Entry } from "../catalog/entry.ts";
 import { isPieceName } from "../document/names/reserved-names.ts";
 import { encodeStateVector } from "../document/encoding/state-vector.ts";
+import type { LinkId } from "../event.ts";
 
 const NOTHING = new Uint8Array(0);
 const SUMMARY_BYTES = 64;
@@ -23,6 +24,12 @@ export function summarise(entry: Entry): DocumentSummary {
     deletes: entry.lattice.clientDeleteDigest(client),
   }));
   return { name: entry.name, incarnation: entry.incarnation, fence: [...entry.fence].sort(byNumber), clients };
+}
+
+/** The summary with which a link is asked for its difference. */
+export function summariseFor(link: LinkId, entry: Entry): DocumentSummary {
+  entry.late.told(link);
+  return summarise(entry);
 }
 
 /** Approximate encoded size of a summary: three numbers per client, and one per fenced id. */
@@ -44,13 +51,14 @@ export function nothingOf(name: string): DocumentSummary {
  * receives undefined if the content cannot be encoded.
  */
 export function differenceFor(
+  link: LinkId,
   entry: Entry,
   theirs: DocumentSummary,
   encoder: Encoder,
   done: (difference: DocumentDifference | undefined) => void,
 ): void {
   const { incarnation } = entry;
-  const summary = lacks(entry, theirs) ? summarise(entry) : undefined;
+  const summary = lacks(entry, theirs) ? summariseFor(link, entry) : undefined;
   const fence = differingFence(entry, theirs);
   const difference = (update: Uint8Array): DocumentDifference => ({
     name: entry.name,

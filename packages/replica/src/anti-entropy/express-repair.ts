@@ -14,7 +14,7 @@ import type { Encoder } from "../catalog/encoder.ts";
 import type { ReplicaConfig } from "../config.ts";
 import type { Link } from "../links/link.ts";
 import type { Isolation } from "../quarantine/isolation.ts";
-import { differenceFor, isNothing, summarise, summaryBytes } from "./difference.ts";
+import { differenceFor, isNothing, summariseFor, summaryBytes } from "./difference.ts";
 
 /** A larger difference is left to the round, which would otherwise send it a second time. */
 const EXPRESS_DIFFERENCE_BYTES_MAX = 16 * 1024;
@@ -97,7 +97,7 @@ export class ExpressRepair {
       // A queued change would be part of the difference, and so be sent twice.
       if (now < (large.get(name) ?? 0) || link.outgoing.holds(name)) continue;
       isolation.guard(name, now, () =>
-        differenceFor(catalog.entry(name, now), theirs, encoder, (difference) => {
+        differenceFor(link.id, catalog.entry(name, now), theirs, encoder, (difference) => {
           if (difference === undefined || isNothing(difference) || catalog.withholds(theirs)) return;
           if (difference.update.length > bytesMax) {
             if (large.size >= EXPRESS_DOCUMENTS_MAX) large.clear();
@@ -143,7 +143,7 @@ export class ExpressRepair {
       if (link.outgoing.holds(name)) continue;
       state.wanted.delete(name);
       isolation.guard(name, now, () => {
-        const summary = summarise(catalog.entry(name, now));
+        const summary = summariseFor(link.id, catalog.entry(name, now));
         bytes += summaryBytes(summary);
         link.send({ type: "documents-ask", round: EXPRESS_ROUND, summaries: [summary], keys: [] }, { name });
       });

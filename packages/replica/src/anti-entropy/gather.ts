@@ -8,7 +8,7 @@ import type { Catalog } from "../catalog/catalog.ts";
 import type { ReplicaConfig } from "../config.ts";
 import { isPieceName } from "../document/names/reserved-names.ts";
 import type { Store } from "../store.ts";
-import { summarise, summaryBytes } from "./difference.ts";
+import { summariseFor, summaryBytes } from "./difference.ts";
 import type { Round } from "./round.ts";
 
 export interface Question {
@@ -44,7 +44,7 @@ export function gatherQuestion(
       round.postpone(row.name);
       continue;
     }
-    const summary = summarise(entry);
+    const summary = summariseFor(round.link, entry);
     summaries.push(summary);
     bytes += summaryBytes(summary);
   }
@@ -53,6 +53,6 @@ export function gatherQuestion(
 
 /** Removes the requested documents from the round's backlog. */
 export function gatherBacklog(round: Round, catalog: Catalog, now: number): Question {
-  const summaries = round.backlog.take().map((name) => summarise(catalog.entry(name, now)));
+  const summaries = round.backlog.take().map((name) => summariseFor(round.link, catalog.entry(name, now)));
   return { summaries, keys: [], mayPostpone: false };
 }

@@ -444,6 +444,7 @@ export class Reconciler {
       // A stream does not say what it left out, but the number of documents shows it.
       if (round.streamed) round.untold += Math.max(0, round.theirDocuments - this.#parts.tree.documents);
       if (round.untold > 0 && !state.isStuck) this.#raiseAlarm(state);
+      state.link.comparedAt = round.startedAt;
       this.#parts.lag.verified(state.link, round.mark, now);
       this.#parts.filling.held(state.link, round.startedAt);
     }
@@ -472,6 +473,7 @@ export class Reconciler {
     link.differs = !link.equal && (link.feedsUs || link.takesOurs);
     if (!link.equal) return false;
     link.equalAt = now;
+    link.comparedAt = now;
     this.#parts.equal(link, now);
     this.#settle(state, now);
     return true;

@@ -199,7 +199,7 @@ export class Responder {
         if (batch.postpone(theirs.name, wholeBytes(entry.row, theirs))) continue;
         let inPlace = true;
         let answered = false;
-        differenceFor(entry, theirs, this.#encoder, (difference) => {
+        differenceFor(options.link.id, entry, theirs, this.#encoder, (difference) => {
           answered = true;
           if (difference !== undefined && !this.#catalog.withholds(theirs)) batch.add(difference);
           if (!inPlace) next(i + 1);

@@ -4,7 +4,7 @@
  */
 import { deletionOf } from "@yarrow/protocol";
 import type { DocumentState } from "../effect.ts";
-import type { Broadcast, Incarnation, Segment, YarrowError } from "@yarrow/protocol";
+import type { Broadcast, BroadcastSegment, Incarnation, YarrowError } from "@yarrow/protocol";
 import type { Contribution } from "../document/lattice/contribution.ts";
 import type { Actor, LinkId, RequestId, SubscriberId } from "../event.ts";
 import type { Link } from "../links/link.ts";
@@ -67,7 +67,7 @@ export class StagedChange {
   /** A repair added content that will not be pushed to other peers. */
   unpushed = false;
   /** Updates to broadcast as this peer's own, in their original form. */
-  publish: (Segment & Pick<Broadcast, "madeOn">)[] = [];
+  publish: (BroadcastSegment & Pick<Broadcast, "madeOn">)[] = [];
   /** Set if processing the document threw, or its commit failed. The change is then not committed. */
   failure: YarrowError | undefined;
   edits: StagedEdit[] = [];

@@ -65,8 +65,8 @@ export class Transfer {
     const wanted = documents.flatMap(({ summary }) => (summary && this.#noted.has(summary.name) ? summary : []));
     if (wanted.length === 0 || !link.takesOurs) return done();
     responder.collect({ link, postponedMax: 0 }, wanted, now, ({ documents: differences, omitted, remainders }) => {
-      const bare = differences.map((difference) => ({ ...difference, summary: undefined }));
-      const content = { documents: bare, omitted: bare.length === 0 ? omitted : [] };
+      // The summaries stay, because they tell the other peer what this one lacks. A demoted peer has merged none of that.
+      const content = { documents: differences, omitted: differences.length === 0 ? omitted : [] };
       responder.send(link, { type: "documents", round, reply: false, ...content }, remainders);
       done();
     });

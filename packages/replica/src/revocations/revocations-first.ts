@@ -171,7 +171,7 @@ export class RevocationsFirst {
       finish(!catalog.quarantined.has(name));
     };
     hold.encoding = encoding;
-    if (!isolation.guard(name, now, () => differenceFor(catalog.entry(name, now), theirs, encoder, send)))
+    if (!isolation.guard(name, now, () => differenceFor(link.id, catalog.entry(name, now), theirs, encoder, send)))
       finish(false);
   }
 

@@ -10,6 +10,7 @@ import { assert, DOCUMENT_BYTES_MAX, isAlive, lastErasure, YarrowError } from "@
 import type { ProcessId } from "@yarrow/protocol";
 import type { Catalog } from "../catalog/catalog.ts";
 import type { Entry } from "../catalog/entry.ts";
+import { HAD_NOTHING, stateToBroadcast } from "../catalog/late-updates.ts";
 import type { StagedChange } from "../catalog/staged-change.ts";
 import type { Confirmations } from "../copies/confirmations.ts";
 import type { CopyRequests } from "../copies/copies.ts";
@@ -100,8 +101,9 @@ export class Importer {
     if (wasAlive && !isReservedName(entry.name)) staged.movedBy(event.by);
     catalog.joinFence(staged, reusedMarks(entry, contribution));
     // Like a difference from another peer, it may repeat the whole document and contain text that is already deleted.
-    if (content !== undefined && catalog.offer(staged, content.scanned, "", "repair").outcome !== "known") {
-      staged.publish.push({ principal: "", update: event.update });
+    const offered = content && catalog.offer(staged, content.scanned, "", "repair", "keep", { had: HAD_NOTHING });
+    if (offered !== undefined && offered.outcome !== "known") {
+      staged.publish.push({ principal: "", update: event.update, state: stateToBroadcast(entry.lattice) });
       changed = true;
     }
     if (changed) staged.imported = staged.announce = true;

@@ -59,12 +59,12 @@ export class PartialMessages {
     const progress = this.#progressOf(link, now);
     const fresh = updates.filter(isWhole).slice(progress.applied);
     progress.applied += fresh.length;
-    const differences = fresh.map(({ name, incarnation, fence, bytes }) => ({
+    const differences = fresh.map(({ name, incarnation, fence, bytes, summary }) => ({
       name,
       incarnation,
       fence,
       update: bytes,
-      summary: undefined,
+      summary,
     }));
     // As with a whole batch, streamed documents are not pushed on, because the other neighbours probably have them.
     const changed = replication.differences(link, differences, updates[0]?.source !== "stream", now);

@@ -28,7 +28,7 @@ function answer(ours: Y.Doc, theirs: Y.Doc) {
     },
   } as Pick<Encoder, "difference"> as Encoder;
   const answers: boolean[] = [];
-  differenceFor(entryOf(ours), summarise(entryOf(theirs)), encoder, (difference) =>
+  differenceFor(1, entryOf(ours), summarise(entryOf(theirs)), encoder, (difference) =>
     answers.push(difference !== undefined && isNothing(difference)),
   );
   return { nothing: answers, reads };

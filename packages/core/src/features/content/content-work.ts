@@ -1,7 +1,7 @@
 /** The arguments and results of the tasks in `content-jobs.ts`. */
 import type { KnownDeletions, RemovedIds, RootEdit } from "@yarrow/content";
 import type { Incarnation } from "@yarrow/protocol";
-import type { ArrivalSequence } from "@yarrow/replica";
+import type { ArrivalSequence, Basis } from "@yarrow/replica";
 import type { ContentFormat, ContentWarning } from "../../api/content.ts";
 import type { Edit, StateWrite } from "../../documents/writer.ts";
 import type { Clocks, OwnWrites } from "../../documents/own-clients.ts";
@@ -100,6 +100,8 @@ export interface PreparedEdit {
   readonly repeatBase: string | undefined;
   /** The document's fingerprint, unless the edit has an earlier base. */
   readonly madeOn: string | undefined;
+  /** The state that the edit was computed from, if the write may change words. */
+  readonly basis?: Basis | undefined;
   readonly incarnation: Incarnation;
   readonly stateVector: Uint8Array;
 }

@@ -133,7 +133,7 @@ export class PeerHistory {
       let marking: Promise<void> | undefined;
       const onCommitted = (): void =>
         void (marking = markRestored(this.#parts, name, prepared.source, requested)).catch(() => undefined);
-      const { state } = await document.submit({ ...prepared, onCommitted }, options);
+      const { state } = await document.submit({ ...prepared, basis: { kind: "latest" }, onCommitted }, options);
       await marking;
       if (state === "saved") return { changed: true, recreated: !isAlive(prepared.incarnation) };
       assertNotDeleted();

@@ -17,3 +17,16 @@ it.each([
 ])("[CNF33] a broadcast that ends with %s has no fingerprint", (_, trailing) => {
   expect(decodeMessage(Uint8Array.of(...encodeMessage(broadcast), ...trailing))).toEqual(broadcast);
 });
+
+it.each([undefined, madeOn])("[REL81] the states of segments come last (fingerprint %s)", (fingerprint) => {
+  const [segment] = broadcast.segments;
+  const plain = { ...broadcast, madeOn: fingerprint, segments: [segment, segment] };
+  const message = { ...plain, segments: [segment, { ...segment, state: Uint8Array.of(0xaa, 0xbb) }] };
+  expect(toHex(encodeMessage(message))).toBe(`${toHex(encodeMessage(plain))}0a010102aabb`);
+  expect(decodeMessage(encodeMessage(message))).toEqual(message);
+});
+
+it("[REL81] a state of a segment that does not exist is refused", () => {
+  const bytes = Uint8Array.of(...encodeMessage(broadcast), 10, 1, broadcast.segments.length, 0);
+  expect(() => decodeMessage(bytes)).toThrow("a state for segment");
+});

@@ -1,0 +1,135 @@
+/**
+ * Finds out what the sender of a late update had. A late update is any that does not come from a connected editor: a
+ * returning tab's state, an import, an API write, or a difference after an outage. The log records what its sender
+ * lacked, so that the search for conflicts knows which changes were concurrent.
+ *
+ * Invariants
+ * 1. In doubt, a sender is taken to have had everything. A wrong claim would list a conflict between edits that followed
+ *    each other.
+ * 2. A late update is broadcast with the state of the peer that has merged it. Each receiver can then examine it against
+ *    what that peer lacked, so it does not matter where several late updates first meet.
+ * 3. A connected editor's update costs nothing here.
+ */
+import type { DocumentDifference } from "@yarrow/protocol";
+import { BROADCAST_STATE_BYTES_MAX } from "@yarrow/protocol";
+import type { Ranges } from "../document/encoding/ranges.ts";
+import type { ScannedUpdate } from "../document/encoding/scan-update.ts";
+import { sharedClocks } from "../document/encoding/shared-decoding.ts";
+import { absorbedByEmpty } from "../document/lattice/absorb.ts";
+import { decodeContribution } from "../document/lattice/contribution.ts";
+import type { ClocksAndDeletes } from "../document/lattice/contribution.ts";
+import type { Lattice } from "../document/lattice/lattice.ts";
+import type { Basis, LinkId } from "../event.ts";
+
+/** What a sender had besides its update. It is asked for only if that update is new, and after it was absorbed. */
+export type SenderHad = () => ClocksAndDeletes;
+
+/** The links for which a document remembers that it has sent its summary. */
+const TOLD_LINKS_MAX = 16;
+/** A lattice takes at most this many times its encoded size in memory. */
+const MEMORY_PER_ENCODED_BYTE = 70;
+
+const NOTHING: ClocksAndDeletes = { clocks: new Map(), deletes: new Map() };
+
+/** The sender's update is all that it has. */
+export const HAD_NOTHING: SenderHad = () => NOTHING;
+
+/** What a document remembers about its late updates while it is in memory. */
+export class LateUpdates {
+  /** When the last one was accepted. */
+  acceptedAt = Number.NEGATIVE_INFINITY;
+  /**
+   * The links that may answer our summary. A difference is relative to that summary, so the state is kept here if a late
+   * update changes it first, as when several sites reconnect at once.
+   */
+  #told: Map<LinkId, Uint8Array | "unchanged"> | undefined;
+
+  /** Call it when a link is sent the document's summary. */
+  told(link: LinkId): void {
+    this.#told ??= new Map();
+    this.#told.delete(link);
+    this.#told.set(link, "unchanged");
+    if (this.#told.size > TOLD_LINKS_MAX) this.#told.delete(this.#told.keys().next().value!);
+  }
+
+  /** Returns and forgets the state that a link was told. Undefined if it was told none. */
+  takeTold(link: LinkId): Uint8Array | "unchanged" | undefined {
+    const told = this.#told?.get(link);
+    this.#told?.delete(link);
+    return told;
+  }
+
+  /** Call it before a late update is absorbed. */
+  keepTold(lattice: Lattice): void {
+    let state: Uint8Array | undefined;
+    for (const [link, told] of this.#told ?? []) {
+      if (told !== "unchanged") continue;
+      state ??= lattice.encode();
+      this.#told!.set(link, state);
+    }
+  }
+
+  /** Call it when the incarnation ends. */
+  forgetTold(): void {
+    this.#told = undefined;
+  }
+}
+
+export function stateOf({ stateVector, deletes }: Lattice): ClocksAndDeletes {
+  return { clocks: stateVector, deletes };
+}
+
+/** Invariant 2. Undefined if the state is too large. */
+export function stateToBroadcast(lattice: Lattice): Uint8Array | undefined {
+  if (lattice.byteSize > MEMORY_PER_ENCODED_BYTE * BROADCAST_STATE_BYTES_MAX) return undefined;
+  const state = lattice.encode();
+  return state.length > BROADCAST_STATE_BYTES_MAX ? undefined : state;
+}
+
+/** For a write of this peer. Undefined if it is not late. */
+export function hadForWrite(basis: Basis, update: ScannedUpdate, lattice: Lattice): SenderHad | undefined {
+  switch (basis.kind) {
+    case "state":
+      return () => decodeContribution(basis.state);
+    case "latest":
+      return () => stateOf(lattice);
+    case "import":
+      return isWhole(update, lattice) ? HAD_NOTHING : undefined;
+  }
+}
+
+/** For the state that a tab sends after it has attached with this state vector. It lists all its deletions. */
+export function hadForTab(stateVector: Uint8Array): SenderHad {
+  return () => ({ ...NOTHING, clocks: sharedClocks(stateVector) });
+}
+
+/**
+ * For a difference, which is relative to the state that its link was `told`. It has a summary if its sender lacked some
+ * of that state. It lists a client's deletions unless they are the ones that were told.
+ */
+export function hadForDifference(
+  { summary }: DocumentDifference,
+  update: ScannedUpdate,
+  told: ReturnType<LateUpdates["takeTold"]>,
+  lattice: Lattice,
+): SenderHad {
+  if (summary === undefined && told === undefined && isWhole(update, lattice)) return HAD_NOTHING;
+  return () => {
+    const ours = told instanceof Uint8Array ? decodeContribution(told) : stateOf(lattice);
+    if (summary === undefined) return ours;
+    const listed = new Set(update.deletes.map(({ client }) => client));
+    const clocks = new Map<number, number>();
+    const deletes = new Map<number, Ranges>();
+    for (const { client, clock, deletes: digest } of summary.clients) {
+      clocks.set(client, clock);
+      const ranges = digest === 0 || listed.has(client) ? undefined : ours.deletes.get(client);
+      if (ranges !== undefined) deletes.set(client, ranges);
+    }
+    return { clocks, deletes };
+  };
+}
+
+/** Whether an update is a whole document. Any update counts as that for an empty one, with which nothing is concurrent. */
+function isWhole(update: ScannedUpdate, lattice: Lattice): boolean {
+  return lattice.clients === 0 || absorbedByEmpty(update).isWhole;
+}
