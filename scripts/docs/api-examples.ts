@@ -90,7 +90,7 @@ for (const { name, id, path, value, current } of await peer.conflicts({ prefix: 
   "peer.saveVersion()": `
 await peer.write("contract", "Pay in 30 days.", { format: "text" });
 const { id } = await peer.saveVersion("contract", { label: "Signed" });
-await peer.write("contract", "Pay in 60 days.", { format: "text" });
+await peer.write("contract", "Pay in 60 days.", { format: "text", overwrite: true });
 const signed = await peer.read("contract", { format: "text", version: id });
 console.log(signed.content); // "Pay in 30 days."`,
 

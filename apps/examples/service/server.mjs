@@ -24,7 +24,7 @@ app.get("/records/*name", async (request, response) => {
   else response.sendStatus(404);
 });
 app.put("/records/*name", async (request, response) => {
-  await peer.write(request.params.name.join("/"), request.body, { format: "json" });
+  await peer.write(request.params.name.join("/"), request.body, { format: "json", overwrite: true });
   response.sendStatus(204);
 });
 const DEFAULTS = { signups: "closed" };

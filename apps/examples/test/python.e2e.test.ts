@@ -85,7 +85,11 @@ it("[APP12] with one worker, the wiki stores 100 changed pages while new users c
   const guests = [];
   for (const name of names) {
     const headers = { ...as("ann"), "content-type": "text/markdown" };
-    const put = fetch(`${peer.url.replace("ws", "http")}/documents/${name}`, { method: "PUT", headers, body: "New" });
+    const put = fetch(`${peer.url.replace("ws", "http")}/documents/${name}?overwrite=true`, {
+      method: "PUT",
+      headers,
+      body: "New",
+    });
     guests.push(await syncedTab(peer, "welcome", { headers: as(name) }));
     expect((await put).status).toBe(200);
   }

@@ -52,7 +52,8 @@ async function useAll(http: string, ws: string): Promise<void> {
 
   const ask = (token: string, init: RequestInit = {}): Promise<Response> => {
     const headers = { authorization: `Bearer ${token}`, "content-type": "text/plain" };
-    return fetch(`${http}/documents/notes/today?root=body`, { headers, ...init });
+    const overwrite = init?.method === "PUT" ? "&overwrite=true" : "";
+    return fetch(`${http}/documents/notes/today?root=body${overwrite}`, { headers, ...init });
   };
   const put = { method: "PUT", body: "over HTTP" };
   expect(await (await ask("token-of-rita")).json()).toMatchObject({ roots: { body: { value: "hello all" } } });

@@ -10,6 +10,7 @@ export { recordFirstPatch } from "./first-patch.ts";
 export { editFile, renderFile } from "./markdown-file.ts";
 export { editTextFile, renderTextFile } from "./text-file.ts";
 export { restoreBlocks } from "./merge/removed-content.ts";
+export { rootsThatShowContent } from "./model/shown-roots.ts";
 export type { LateContent } from "./merge/removed-content.ts";
 export { markOf } from "./model/write-marks.ts";
 export { recordEdit } from "./record-edit.ts";

@@ -38,4 +38,14 @@ export function staleBase(problem: string): YarrowError {
   });
 }
 
+export function baseRequired(name: string, root: string): YarrowError {
+  const message =
+    `${name}: a write without a base would replace the content of the root ${JSON.stringify(root)}, including edits ` +
+    "that its sender has not seen; nothing was written. Pass the base of a read, If-Match or expects, or else " +
+    "overwrite: true (?overwrite=true, --overwrite)";
+  return new YarrowError("YARROW_BASE_REQUIRED", message, {
+    hint: "With a base, the edits made since the read are kept. To add to a text, use append.",
+  });
+}
+
 export const DELETED_SINCE = "the document was deleted or recreated after the base was read";

@@ -1,5 +1,5 @@
 /** The types, limits and small functions that load no parser, so that the main thread can import them. */
-export { DELETED_SINCE, formatBase, parseBase, unknownBase } from "./base.ts";
+export { DELETED_SINCE, baseRequired, formatBase, parseBase, unknownBase } from "./base.ts";
 export type { Base } from "./base.ts";
 export { checkValue, parseJson } from "./formats/parse-json.ts";
 export { JsonText, stringifyJson } from "./formats/stringify-json.ts";

@@ -70,7 +70,7 @@ describe.each([
         const refusal = { ...INVALID, message: `peer.${method} has no option "${option}"` };
         await expect(async () => peer[method](...WRITES[method], { [option]: true })).rejects.toMatchObject(refusal);
       }
-    expect(await peer.write(NAME, "new", { ...TEXT, dryRun: true })).toMatchObject({ content: "new" });
+    expect(await peer.write(NAME, "new", { ...TEXT, dryRun: true, overwrite: true })).toMatchObject({ content: "new" });
     for (const more of [{ dryRun: "true" }, { dryRun: true, append: true }])
       await expect(peer.write(NAME, "new", { ...TEXT, ...more })).rejects.toMatchObject(INVALID);
     expect(peer.documents({ deleted: true })).toEqual(before);
@@ -85,7 +85,11 @@ describe.each([
       const query = `dryRun=true${path === "/stop" ? "" : inSpace}`;
       const body = { PUT: "new", PATCH: { a: 1 } }[method];
       const isImport = route === "PUT /import/{name}";
-      const root = isImport ? "&root=page&replace=true" : method === "PATCH" ? "&root=data" : "";
+      const more = {
+        "PUT /import/{name}": "&root=page&replace=true",
+        "PUT /documents/{name}": "&overwrite=true",
+      }[route];
+      const root = more ?? (method === "PATCH" ? "&root=data" : "");
       const { status, text } = await ask(data, method, `${path}?${query}${root}`, {
         body,
         headers: isImport ? { "content-type": "text/markdown" } : {},

@@ -53,10 +53,16 @@ export type YarrowErrorCode =
    */
   | "YARROW_DOCUMENT_DELETED"
   /**
-   * A conditional write (`If-Match` over HTTP, or the `expects` option of `importUpdate`, `revert` and `erase`) failed
-   * because the document has changed on this peer. Nothing was written. Read the document again and retry.
+   * A conditional write (`If-Match` over HTTP, or the `expects` option) failed because the document has changed on this
+   * peer. Nothing was written. Read the document again and retry.
    */
   | "YARROW_DOCUMENT_CHANGED"
+  /**
+   * A write of whole content would replace existing content, and does not say which state it has seen (HTTP 428).
+   * Nothing was written. Pass the `base` of a read, `If-Match` or `expects`. To replace whatever is there, pass
+   * `overwrite: true`, `?overwrite=true` or `--overwrite`.
+   */
+  | "YARROW_BASE_REQUIRED"
   /**
    * A rule of the `validate` option has refused the write (HTTP 422), and nothing of it was stored. The message has the
    * rule's reason. Correct the content, or write as a user who may make this change.

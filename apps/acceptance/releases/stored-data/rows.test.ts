@@ -23,7 +23,7 @@ describe.for(releasesWith("wiki.db"))("the wiki of %s", (release) => {
     const { peer, read } = await upgrade((rows) => {
       rows.set("stored", { revision: rows.get("stored").revision, markdown: "Without its bytes" });
     });
-    await peer.write("stored", "Again", { format: "markdown" });
+    await peer.write("stored", "Again", { format: "markdown", overwrite: true });
     await expect.poll(() => JSON.stringify(peer.status().problems)).toMatch(/stored.*bytes/);
     expect(await read("stored")).toBe("Again");
   });

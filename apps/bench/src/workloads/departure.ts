@@ -90,11 +90,14 @@ async function write(peer: Peer, prefix: string, from: number, count: number): P
 
 async function patch(documents: string, authorization: string, records: number, stop: AbortSignal): Promise<void> {
   while (!stop.aborted) {
-    const response = await fetch(`${documents}/items/${Math.floor(Math.random() * records)}?format=json`, {
-      method: "PUT",
-      headers: { authorization, "content-type": "application/json" },
-      body: JSON.stringify({ at: Math.random() }),
-    });
+    const response = await fetch(
+      `${documents}/items/${Math.floor(Math.random() * records)}?format=json&overwrite=true`,
+      {
+        method: "PUT",
+        headers: { authorization, "content-type": "application/json" },
+        body: JSON.stringify({ at: Math.random() }),
+      },
+    );
     assert.equal(response.status, 200, await response.text());
   }
 }

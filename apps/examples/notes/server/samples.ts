@@ -33,7 +33,7 @@ export async function writeSamples(peers: readonly string[], privateKey: KeyObje
     const name = encodeURIComponent(`notes/${title}`);
     const send = (method: string, path: string, type: string, body: string): Promise<Response> =>
       succeeded(api(path, { method, headers: { "content-type": type }, body }));
-    await send("PUT", `/documents/${name}`, "text/markdown", markdown);
+    await send("PUT", `/documents/${name}?overwrite=true`, "text/markdown", markdown);
     if (version) await send("POST", `/versions/${name}`, "application/json", JSON.stringify({ label: version }));
   }
 }

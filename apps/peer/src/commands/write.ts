@@ -22,6 +22,7 @@ interface WriteOptions extends ControlOptions {
   readonly format?: (typeof FORMATS)[number];
   readonly root?: string;
   readonly base?: string;
+  readonly overwrite?: boolean;
   readonly shared?: boolean;
   readonly check: boolean;
   readonly lossy?: boolean;
@@ -56,6 +57,7 @@ export function defineWrite(command: Command, end: (code: ExitCode) => void): vo
     )
     .option("--root <name>", "write this root (default: the only root that fits the format)")
     .option("--base <base>", "preserve edits made since this base (from `yarrow show --json`) or version")
+    .option("--overwrite", "replace existing content without --base, including edits that you have not seen")
     .option("--shared", "store nested JSON as shared types, so that concurrent writes merge by field")
     .option("--no-check", "skip the check against the peer's editor schema")
     .option("--lossy", "store the closest match for Markdown that the editor cannot represent, with warnings")
@@ -77,7 +79,7 @@ export function defineWrite(command: Command, end: (code: ExitCode) => void): vo
 }
 
 const helpText: readonly Block[] = [
-  "Without --base, the content replaces the current state, including anything typed since you read it. Files may be UTF-8, or UTF-16 with a byte order mark, and line endings are converted to line feeds.",
+  "Replacing existing content needs --base, or else --overwrite. Files may be UTF-8, or UTF-16 with a byte order mark, and line endings are converted to line feeds.",
   "With --json: {name, root, changed, token, baseBefore, baseAfter}, warnings[{line, message}] if Markdown was stored differently, and content with --dry-run.",
   examples(
     "yarrow write handbook/rules rules.md --data ./a",
@@ -88,7 +90,7 @@ const helpText: readonly Block[] = [
 ];
 
 async function write(name: string, file: string, options: WriteOptions): Promise<ExitCode> {
-  const { format, root, base, shared, check, lossy, dryRun, copies, timeout: timeoutMs } = options;
+  const { format, root, base, overwrite, shared, check, lossy, dryRun, copies, timeout: timeoutMs } = options;
   const type = format === undefined ? MEDIA_TYPES[extname(file).toLowerCase()] : "text/plain";
   if (type === undefined)
     throw usageError(
@@ -102,7 +104,7 @@ async function write(name: string, file: string, options: WriteOptions): Promise
       ? peer.ask("PATCH /documents/{name}", { name, query, body, headers: { "content-type": "application/json" } })
       : peer.ask("PUT /documents/{name}", {
           name,
-          query: { ...query, check, lossy, format: format ?? (type === "text/plain" ? "text" : undefined) },
+          query: { ...query, overwrite, check, lossy, format: format ?? (type === "text/plain" ? "text" : undefined) },
           body,
           headers: { "content-type": type },
         }));

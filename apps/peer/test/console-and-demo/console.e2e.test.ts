@@ -58,7 +58,7 @@ async function send(peer, method, query, body, type = "text/plain") {
 }
 
 function write(peer, name, text, root = "text") {
-  return send(peer, "PUT", { name, root }, text);
+  return send(peer, "PUT", { name, root, overwrite: true }, text);
 }
 
 /** Opens a page. The test fails if the page throws, breaks its security policy or sends a write without `writes`. */

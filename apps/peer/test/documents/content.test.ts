@@ -38,7 +38,7 @@ test("write and show exchange Markdown, and a base preserves edits made in betwe
   expect(first).toMatchObject({ code: 0, stdout: 'wrote the root "default" of plan\n' });
   const { base, content } = JSON.parse((await yarrow("show", "plan", "--format", "markdown", "--json")).stdout);
   expect(content).toBe("one **two**\n");
-  await peer.write("plan", `${content}\ntyped`, { format: "markdown" });
+  await peer.write("plan", `${content}\ntyped`, { format: "markdown", overwrite: true });
   await yarrow("write", "plan", file("next", "1 **two**"), "--format", "markdown", "--base", base);
   expect((await yarrow("show", "plan", "--format", "markdown")).stdout).toBe("1 **two**\n\ntyped\n");
   const json = (await yarrow("show", "plan", "--format", "prosemirror")).stdout;

@@ -36,14 +36,14 @@ async function prepare(ask, name) {
   const { id } = await json("POST", `/versions/${name}`, { label: "draft" });
   const at = Date.now();
   await until(() => Date.now() > at + 1);
-  const { token } = await json("PUT", `/documents/${name}`, "Public", "text/markdown");
+  const { token } = await json("PUT", `/documents/${name}?overwrite=true`, "Public", "text/markdown");
   return { at: [at], version: [id], base: [id, base], since: [id, cursor], after: [token] };
 }
 
 /** Each value of each parameter, with each format. */
 function searchesOf({ parameters = [] }, values, name) {
   const inQuery = parameters.filter((parameter) => parameter.in === "query");
-  const usual = { prefix: "wiki/", waitMs: 0, q: "Public", to: `${name}-copy`, timeoutMs: 60_000 };
+  const usual = { prefix: "wiki/", waitMs: 0, q: "Public", to: `${name}-copy`, timeoutMs: 60_000, overwrite: true };
   const known = Object.entries(usual).filter(([key]) => inQuery.some((parameter) => parameter.name === key));
   const always = known.map((entry) => entry.join("="));
   const settingsOf = ({ name: key, schema }) =>

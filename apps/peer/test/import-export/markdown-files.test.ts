@@ -238,7 +238,7 @@ test("[MOV22] files that rich text cannot hold return from plain text unchanged"
     "source/empty.md": "",
   });
 
-  await peer.write("source/plain", "Edited", { format: "text" });
+  await peer.write("source/plain", "Edited", { format: "text", overwrite: true });
   await peer.delete("source/a/bom");
   expect(reasons((await run()).leftOut)).toEqual({
     "plain.md": containing("--replace"),

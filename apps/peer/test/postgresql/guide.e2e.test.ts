@@ -208,7 +208,7 @@ test("[APP19] after the loss of the database, the guide's steps bring the newer 
     for (const name of names) await create(name, "word1");
     await peer.flush("older");
     const { ydoc, content } = await first("SELECT ydoc, content FROM pages WHERE name = 'older'");
-    for (const name of names) await peer.write(name, pageOf("word2"), { format: "prosemirror" });
+    for (const name of names) await peer.write(name, pageOf("word2"), { format: "prosemirror", overwrite: true });
     for (const name of names) await peer.flush(name);
     await db.query("DELETE FROM pages");
     await db.query("INSERT INTO pages (name, content, ydoc) VALUES ('older', $1, $2), ('unconverted', $1, NULL)", [content, ydoc]);

@@ -15,7 +15,7 @@ test("[OPS5] the server of own-database.md stores an edit with only the packages
     install,
     `DATABASE_URL='${databaseUrl}' LISTEN=127.0.0.1:4321 node server.mjs & server=$!`,
     "until curl -fs http://127.0.0.1:4321/readyz || ! kill -0 $server; do sleep 0.1; done",
-    `curl -fsS -X PUT -H 'Authorization: Bearer ${USERS[0]}' -H 'content-type: text/markdown' -d Hello 'http://127.0.0.1:4321/documents/plan'`,
+    `curl -fsS -X PUT -H 'Authorization: Bearer ${USERS[0]}' -H 'content-type: text/markdown' -d Hello 'http://127.0.0.1:4321/documents/plan?overwrite=true'`,
     `until "${process.env["YARROW_TEST_POSTGRES"]}/psql" ${databaseUrl} -c 'SELECT content FROM pages' | grep Hello; do sleep 0.1; done`,
     "kill $server && wait $server",
   ];

@@ -50,9 +50,11 @@ export interface ContentWriteOptions extends WriteOptions {
   readonly root?: string | undefined;
   /**
    * The `base` of an earlier read, or the id of a named version. Only the differences from that state are written, so
-   * later edits by others are preserved. Default: the current state.
+   * later edits by others are preserved. Whole content needs it, `expects` or `overwrite`, unless the root is empty.
    */
   readonly base?: string | undefined;
+  /** Without a `base`: replaces whatever the root has, including edits that the caller has not seen. Default false. */
+  readonly overwrite?: boolean | undefined;
   /**
    * For `markdown` and `text`: adds the content to the end of the root. Markdown starts a new block. The content is a
    * string, or an async iterable of strings that is written while it arrives. For such a stream, `timeoutMs` is also how

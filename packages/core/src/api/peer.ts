@@ -115,7 +115,7 @@ export interface Peer<Doc = Y.Doc, Listen = any>
    * Makes one root equal to `content` with a small edit, creating the document if needed. With `base`, edits that others
    * made since that read are preserved, and repeating the call has no further effect. The format `replace` changes one
    * passage instead. Its `replace`, or the content with `append`, may be an async iterable of strings, which readers see
-   * as it arrives. Errors: YARROW_CONTENT_INVALID, YARROW_BASE_UNKNOWN, YARROW_PASSAGE_NOT_FOUND,
+   * as it arrives. Errors: YARROW_CONTENT_INVALID, YARROW_BASE_REQUIRED, YARROW_BASE_UNKNOWN, YARROW_PASSAGE_NOT_FOUND,
    * YARROW_PASSAGE_AMBIGUOUS, YARROW_STREAM_STOPPED, YARROW_PEER_BUSY, and those of `importUpdate`.
    */
   write(name: string, content: unknown, options: ContentWriteOptions): Promise<WriteResult>;

@@ -6,8 +6,18 @@ import type { WriteOptions } from "./documents.ts";
 export interface JsonRecord<Value = Record<string, unknown>> {
   readonly name: string;
   readonly value: Value;
+  /**
+   * Identifies the state that was read. A write that passes it applies only its differences from that state, so the
+   * edits made in the meantime are kept. Pass it whenever the new value is computed from the one that was read.
+   */
+  readonly base?: string | undefined;
   /** Set while it is quarantined, and may lack part of its content. */
   readonly incomplete?: true | undefined;
+}
+
+/** A record with its base, as `peer.record` returns it. */
+export interface BasedRecord<Value = Record<string, unknown>> extends JsonRecord<Value> {
+  readonly base: string;
 }
 
 /** Conditions on one field, which must all hold. Only `$exists: false` matches a missing field. */
@@ -38,6 +48,8 @@ export interface RecordsOptions {
   readonly sort?: string | undefined;
   /** With `sort`: orders strings without regard to case and accents, by one fixed table. Default false. */
   readonly fold?: boolean | undefined;
+  /** Gives each record its `base`. Default false, because a write with a base adds about 23 bytes to its record for ever. */
+  readonly bases?: boolean | undefined;
   /** With `where` or `sort`: the timeout of each page of records, as for `query`. */
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
@@ -91,14 +103,14 @@ type ResultOf<Entry> = (Entry extends JsonRecord<object> ? WrittenRecord : Delet
   (Entry extends { readonly value: unknown } ? WrittenRecord : unknown);
 
 export interface RecordMethods {
-  /** Reads one record, or resolves to undefined if it does not exist. Errors: YARROW_DOCUMENT_QUARANTINED. */
-  record<Value = Record<string, unknown>>(name: string): Promise<JsonRecord<Value> | undefined>;
+  /** Reads one record with its base, or resolves to undefined if it does not exist. Errors: YARROW_DOCUMENT_QUARANTINED. */
+  record<Value = Record<string, unknown>>(name: string): Promise<BasedRecord<Value> | undefined>;
   /** `signal` cancels a wait, such as that for the initial sync. */
   record<Value = Record<string, unknown>>(
     name: string,
     // oxlint-disable-next-line typescript/unified-signatures -- only the first signature fits `names.map(peer.record)`
     options?: { readonly signal?: AbortSignal | undefined },
-  ): Promise<JsonRecord<Value> | undefined>;
+  ): Promise<BasedRecord<Value> | undefined>;
   /**
    * Yields records in order of name or of `sort`, with every write that this peer has acknowledged. Errors: YARROW_CONFIG_INVALID;
    * YARROW_DOCUMENT_QUARANTINED after the last record, if some could not be read; with `where` or `sort`, those of `query`.

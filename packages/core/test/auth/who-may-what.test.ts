@@ -128,8 +128,8 @@ const REQUESTS = {
     return status;
   },
   writes: async (ask, name) => {
-    const status = await ask("PUT", `/documents/${name}?root=body`, "put");
-    expect(await ask("PUT", `/documents/${name}?root=page&format=markdown`, "# put")).toBe(status);
+    const status = await ask("PUT", `/documents/${name}?root=body&overwrite=true`, "put");
+    expect(await ask("PUT", `/documents/${name}?root=page&format=markdown&overwrite=true`, "# put")).toBe(status);
     expect(await savesRecord(ask, name, { update: "AAA=" })).toBe(status === 200);
     const inBulk = await ask("POST", `/records?prefix=${name}`, { records: [{ name, value: {} }] });
     expect(inBulk === 200).toBe(status === 200);

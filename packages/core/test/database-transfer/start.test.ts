@@ -34,7 +34,7 @@ it("[DBT1] has the giver's documents, queries, history, conflicts and authors", 
     Array.from({ length: 300 }, (_, at) => ({ name: `orders/${at}`, value: { state: at % 3 } })),
   );
   await giver.write("notes/a", "One.", { ...MARKDOWN, principal: "ann" });
-  await giver.write("notes/a", "One. Two.", { ...MARKDOWN, principal: "bob" });
+  await giver.write("notes/a", "One. Two.", { ...MARKDOWN, principal: "bob", overwrite: true });
   await giver.delete("orders/7");
   await settle(giver, other);
   await cut([giver, other]);
@@ -94,7 +94,7 @@ it("[DBT1] merges a write on a base from before the deploy", LONG, async () => {
   const giver = await startGiver();
   await giver.write("trip", "Leave on Monday.\n\nBring a tent.", MARKDOWN);
   const { content, base } = await giver.read("trip", MARKDOWN);
-  await giver.write("trip", content.replace("tent", "hammock"), MARKDOWN);
+  await giver.write("trip", content.replace("tent", "hammock"), { ...MARKDOWN, overwrite: true });
   const receiver = await startReceiver([giver]);
   await receiver.ready();
   await receiver.write("trip", content.replace("Monday", "Friday"), { ...MARKDOWN, base });

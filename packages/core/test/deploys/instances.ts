@@ -37,7 +37,7 @@ export async function startReady(peers, options = {}) {
   return instance;
 }
 
-export const put = (peer, name, value = { name }) => peer.write(name, value, { format: "json" });
+export const put = (peer, name, value = { name }) => peer.write(name, value, { format: "json", overwrite: true });
 export const namesAt = (peer, prefix = "") => peer.documents({ prefix, limit: 1_000 }).map(({ name }) => name);
 export const statusOf = async (peer, path) =>
   (await fetch(peer.url.replace("ws", "http") + path, { headers: { authorization: "Bearer ann" } })).status;

@@ -71,7 +71,11 @@ it("[FAIR12] a page names a record that is too large, and fails if a read only t
 });
 
 it.each([
-  ["an edit", (peer) => peer.write("a", `${LONG_TEXT}edited `, { format: "text" }), `${LONG_TEXT}edited streamed`],
+  [
+    "an edit",
+    (peer) => peer.write("a", `${LONG_TEXT}edited `, { format: "text", overwrite: true }),
+    `${LONG_TEXT}edited streamed`,
+  ],
   ["a deletion", (peer) => peer.delete("a"), "streamed"],
 ])("[FAIR11] a stream that loads its document in parts does not miss %s", async (_, change, expected) => {
   const peer = await startPeer();

@@ -6,7 +6,10 @@ import { askPeer } from "../ask.ts";
 import { rootsEqual, startPeer, temporaryFolder, until } from "../peers.ts";
 
 const textOf = async (peer, name) => (await peer.read(name, { format: "text" })).content;
-const send = (data, method, text) => askPeer(data, method, "/documents/a", text, { "content-type": "text/plain" });
+const send = (data, method, text) =>
+  askPeer(data, method, `/documents/a${method === "PUT" ? "?overwrite=true" : ""}`, text, {
+    "content-type": "text/plain",
+  });
 
 it("[EDT13] concurrent plain-text PUTs and content writes leave one whole text", async () => {
   const data = temporaryFolder();
@@ -17,7 +20,7 @@ it("[EDT13] concurrent plain-text PUTs and content writes leave one whole text",
     const [first, second] = await Promise.all([
       send(data, "PUT", texts[0]),
       send(data, "PUT", texts[1]),
-      peer.write("a", texts[2], { format: "text" }),
+      peer.write("a", texts[2], { format: "text", overwrite: true }),
     ]);
     expect([first.status, second.status]).toEqual([200, 200]);
     expect(texts).toContain(await textOf(peer, "a"));

@@ -21,7 +21,7 @@ async function start(...handlers) {
     await until(() => !queue.isBusy);
     return { queue, close };
   };
-  const write = (name, text = name) => peer.write(name, text, { format: "text" });
+  const write = (name, text = name) => peer.write(name, text, { format: "text", overwrite: true });
   return { store, problems, scheduler, write, open, ...(await open()) };
 }
 

@@ -54,7 +54,7 @@ it(
 
       run.note("it is copied, shrunk and edited again");
       await second.peer.copy("renamed", "copy");
-      await second.peer.write("renamed", "short", { format: "text" });
+      await second.peer.write("renamed", "short", { format: "text", overwrite: true });
       await second.peer.importUpdate("renamed", pasted("x"));
       await run.heal();
       expect(await shown("copy")).toEqual(everywhere);

@@ -65,7 +65,7 @@ export async function typeLate({ peer, name, ledger }) {
 /** A backend edits an element of a list and then moves it, while a user who is offline sets the same field. */
 export async function editAndMove({ peer, name, ledger }) {
   const own = `${name}/list-${ledger.richText.size}`;
-  const write = (at, list) => at.write(own, { list }, { format: "json", shared: true });
+  const write = (at, list) => at.write(own, { list }, { format: "json", shared: true, overwrite: true });
   const others = [{ id: "b" }, { id: "c" }];
   ledger.richText.set(own, undefined);
   await write(peer, [{ id: "a", state: "open" }, ...others]);
@@ -83,7 +83,7 @@ export async function editAndMove({ peer, name, ledger }) {
 }
 
 export function createBlocks({ name }) {
-  return (at) => at.write(`${name}/blocks`, "One.\n\nTwo.\n\nThree.", MARKDOWN);
+  return (at) => at.write(`${name}/blocks`, "One.\n\nTwo.\n\nThree.", { ...MARKDOWN, overwrite: true });
 }
 
 /**

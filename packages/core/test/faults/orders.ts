@@ -54,7 +54,7 @@ class Lane {
     if (action === "open") return this.#open(peer, name);
     if (action === "bring the tab of") return this.#bring(peer, name);
     if (action === "bring the stock tab of") return this.#bring(peer, name, { isStock: true });
-    if (action === "seed") return peer.write(name, "Title ", { format: "text", root: "text" });
+    if (action === "seed") return peer.write(name, "Title ", { format: "text", root: "text", overwrite: true });
     if (action === "erase") return this.#erase(peer, name);
     if (action === "type" && !(await textAt(peer, name))) return;
     const { prepare } = OPERATIONS.find((one) => one.name === (action === "create" ? "type" : action));

@@ -12,7 +12,7 @@ const CREATIONS = [
   (peer, name) => peer.seed(name, TEMPLATE),
   (peer, name) => peer.importUpdate(name, TEMPLATE),
   (peer, name) => peer.importState(name, { incarnation: 1, fence: [], update: TEMPLATE }),
-  (peer, name) => peer.write(name, "Tit", TEXT).then(() => peer.write(name, "Title ", TEXT)),
+  (peer, name) => peer.write(name, "Tit", TEXT).then(() => peer.write(name, "Title ", { ...TEXT, overwrite: true })),
 ];
 
 /** `edits` are the operations that each site performs on its document. The far site may rename it too. */

@@ -28,8 +28,8 @@ export async function createSameObject({ sites, peer, name, random, ledger }) {
 
 async function sell(peer, name, till) {
   await peer.write(name, { [till]: true }, SHARED);
-  const { content, base } = await peer.read(name, { format: "json" });
-  await peer.write(name, { sales: [...(content.sales ?? []), "coffee"] }, { ...SHARED, base });
+  const { value, base } = await peer.record(name);
+  await peer.writeRecords([{ name, base, value: { sales: [...(value.sales ?? []), "coffee"] } }]);
 }
 
 /** Those that are visible or listed. */

@@ -39,7 +39,8 @@ async function start(options = {}) {
   const ask = (user, method, path, more = {}) => fetch(`${url}${path}`, init(user, method, more));
   const embedded = (user, method, path, more = {}) =>
     peer.fetch(new Request(`${url}${path}`, init(user, method, more)));
-  const put = async (name, body) => (await askPeer(data, "PUT", `/documents/${name}`, body, TEXT)).json().token;
+  const put = async (name, body) =>
+    (await askPeer(data, "PUT", `/documents/${name}?overwrite=true`, body, TEXT)).json().token;
   const textOf = async (name) => (await peer.show(name)).roots.text?.value;
   return { peer, data, url, grants, asked, logged, ask, embedded, put, textOf };
 }

@@ -78,7 +78,7 @@ describe("a document over HTTP", () => {
     const body = handle.doc.getText("body");
     // Somebody marks a place in the middle; what is written around it leaves the place where it is.
     const place = Y.createRelativePositionFromTypeIndex(body, "one\ntw".length);
-    const written = await ask("PUT", "/documents/a", "ONE\ntwo\nthree\nfour\n", TEXT);
+    const written = await ask("PUT", "/documents/a?overwrite=true", "ONE\ntwo\nthree\nfour\n", TEXT);
     expect([written.status, written.text]).toEqual([200, expect.any(String)]);
     await expect.poll(() => body.toString()).toBe("ONE\ntwo\nthree\nfour\n");
     expect(Y.createAbsolutePositionFromRelativePosition(place, handle.doc)?.index).toBe("ONE\ntw".length);
@@ -140,7 +140,7 @@ describe("a document over HTTP", () => {
     await ask("PUT", "/documents/a", latin, ISO);
     expect((await ask("GET", "/documents/a?format=text")).text).toBe("grün");
     const windows = { "content-type": 'Text/Plain; charset="windows-1252";format=flowed' };
-    await ask("PUT", "/documents/a", Buffer.from([0x35, 0x80]), windows);
+    await ask("PUT", "/documents/a?overwrite=true", Buffer.from([0x35, 0x80]), windows);
     expect((await ask("PUT", "/documents/a", Buffer.from("text", "utf16le"), TEXT)).status).toBe(400);
     for (const type of ["text/plain; charset=nonsense", "text"])
       expect((await ask("PUT", "/documents/a", "text", { "content-type": type })).status, type).toBe(415);
@@ -181,7 +181,7 @@ describe("a condition over HTTP", () => {
     await ask("PUT", "/documents/a", "x", TEXT);
     const [stale, then] = [await etag(), peer.documents()[0].changedAt];
     await until(() => Date.now() > then.getTime() + 1);
-    await ask("PUT", "/documents/a", "xy", TEXT);
+    await ask("PUT", "/documents/a?overwrite=true", "xy", TEXT);
     const path = verb === "erase" ? "/erase/a" : `/revert/a?at=${then.getTime()}`;
     expect((await ask("POST", path, undefined, { "if-match": stale })).status).toBe(412);
     expect((await ask("GET", "/documents/a?format=text")).text).toBe("xy");
@@ -266,7 +266,7 @@ describe("a condition over HTTP", () => {
     const etag = (await ask("GET", "/documents/a")).headers.etag ?? "";
     const again = await ask("GET", "/documents/a", undefined, { "if-none-match": `"other", ${etag}` });
     expect([again.status, again.text, again.headers.etag]).toEqual([304, "", etag]);
-    await ask("PUT", "/documents/a", "y", TEXT);
+    await ask("PUT", "/documents/a?overwrite=true", "y", TEXT);
     expect((await ask("GET", "/documents/a", undefined, { "if-none-match": etag })).status).toBe(200);
   });
 });

@@ -19,6 +19,7 @@ const PATHS: Readonly<Record<string, string>> = {
   "POST /copy/{name}": "/copy/a?to=b",
   "POST /rename/{name}": "/rename/b?to=c",
   "POST /import/{name}": "/import/imported",
+  "PUT /documents/{name}": "/documents/a?overwrite=true",
   "PUT /import/{name}": "/import/page",
   "POST /revert/{name}": "/revert/a?at=-1",
   "DELETE /versions/{name}": "/versions/a?version=none",

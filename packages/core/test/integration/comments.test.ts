@@ -133,7 +133,7 @@ describe.each(["@tiptap/y-tiptap", "y-prosemirror"])("[APP12] the comments guide
 test("[APP12] a comment on plain text follows a content write and a move, and keeps its quote", async () => {
   const { addComment, locate, plainPage } = runGuide(Y, {});
   const peer = await startPeer();
-  const write = (text) => peer.write("plan", text, { format: "text" });
+  const write = (text) => peer.write("plan", text, { format: "text", overwrite: true });
   const page = async () => plainPage((await peer.open("plan")).doc.getText("text"));
   const line = "🚚 We ship in March at the latest.";
   await write(line);

@@ -5,7 +5,8 @@ import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../pee
 import { byToken, syncedTab } from "./application.ts";
 
 let edits = 0;
-const edit = (peer, principal, name = "page") => peer.write(name, `edit ${edits++}`, { format: "text", principal });
+const edit = (peer, principal, name = "page") =>
+  peer.write(name, `edit ${edits++}`, { format: "text", principal, overwrite: true });
 
 /** Records the editors of each event for `page`. While `isDown` is set, the handler fails. */
 async function follow(peer) {

@@ -21,7 +21,7 @@ async function prepare(peer, name) {
   const { id } = await peer.saveVersion(name, { label: "draft" });
   const at = Date.now();
   await until(() => Date.now() > at + 1);
-  const { token } = await peer.write(name, "Public", { format: "markdown" });
+  const { token } = await peer.write(name, "Public", { format: "markdown", overwrite: true });
   return { since, id, at, token };
 }
 
@@ -164,7 +164,7 @@ test("[APP92] a write cannot test what an earlier state contained, unless the us
   await peer.write("memo", `Public\n\n${WORD}`, { format: "markdown" });
   const { base: ofBackend } = await peer.read("memo", { format: "markdown" });
   const ofBob = await Promise.all(["format=markdown", "format=json"].map((search) => baseOf(bob, search)));
-  await peer.write("memo", "Public", { format: "markdown" });
+  await peer.write("memo", "Public", { format: "markdown", overwrite: true });
   const signature = (await baseOf(ann, "")).split(".").at(-1);
 
   for (const base of [ofBackend, ...ofBob, `${ofBackend}.${signature}`]) {
@@ -209,7 +209,7 @@ test("[APP6] with history: false, SQL and search read only current content", LON
   const patient = { timeoutMs: 60_000 };
   await peer.write("other", "Public paper 日本", { format: "text" });
   for (const text of [`Public draft 日本 日曜 ${WORD}`, "Public draft 日本"]) {
-    const { token } = await peer.write("memo", text, { format: "text" });
+    const { token } = await peer.write("memo", text, { format: "text", overwrite: true });
     await peer.query("SELECT 1", [], { after: token, ...patient });
   }
   const [owner, guest] = [caller(peer, await sign(true)), caller(peer, await sign(false))];

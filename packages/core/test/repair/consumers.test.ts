@@ -34,7 +34,7 @@ test.each([
   const undone = await eventsAfter(data, async (peer) => {
     earlier ??= copyFolder(data);
     await peer.delete("deleted");
-    await peer.write("edited", "two", TEXT);
+    await peer.write("edited", "two", { ...TEXT, overwrite: true });
   });
   expect(undone).toEqual(["deleted document.deleted", "edited document.updated"]);
 

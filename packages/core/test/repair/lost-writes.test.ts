@@ -119,7 +119,7 @@ describe("a document that awaits its refill", () => {
 
 test.each([
   ["a release", async (peer) => expect((await peer.release(NAME)).outcome).toBe("released")],
-  ["a write", (peer) => peer.write(NAME, "again", { format: "text" })],
+  ["a write", (peer) => peer.write(NAME, "again", { format: "text", overwrite: true })],
   ["a deletion", (peer) => peer.delete(NAME)],
   ["a copy", (peer) => connectSynced(peer.url, NAME, "3.1.0", copy())],
 ])("[INC107] a loss that an editor has written over is reported by every peer until %s", LONG, async (_title, end) => {

@@ -142,5 +142,5 @@ async function writeAll(
 }
 
 function write(peer: Peer, name: string, text: string): Promise<unknown> {
-  return peer.write(name, text, { format: "text" });
+  return peer.write(name, text, { format: "text", overwrite: true });
 }

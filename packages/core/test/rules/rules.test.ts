@@ -140,7 +140,7 @@ describe("a peer with a rule", () => {
     await peer.write(NAME, "One day.\n\nTwo.\n\nThree.\n\nFour.", MARKDOWN);
     const user = await offlineUser(peer, NAME);
     const moved = "Two.\n\nThree.\n\nFour.\n\nOne day.";
-    await peer.write(NAME, moved, MARKDOWN);
+    await peer.write(NAME, moved, { ...MARKDOWN, overwrite: true });
     await user.send((doc) => doc.getXmlFragment("default").get(0).get(0).insert(8, " wine"));
     await settle(peer);
     expect([await contentOf(peer, NAME), await textsOf(peer, NAME)]).toEqual([moved, [" wine"]]);

@@ -45,7 +45,8 @@ async function change(peer, random, newName) {
   ]);
   if (kind === "rename") return peer.rename(name, newName);
   if (kind === "delete") return peer.delete(name);
-  if (kind === "text") return peer.write(name, `word ${value}`, { format: "text", root: "body", principal });
+  if (kind === "text")
+    return peer.write(name, `word ${value}`, { format: "text", root: "body", principal, overwrite: true });
   const patch = kind === "field" ? { value } : { part: value && { value } };
   return peer.write(name, patch, { format: "merge-patch", root: "data", shared: true, principal });
 }

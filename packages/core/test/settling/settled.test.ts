@@ -67,7 +67,7 @@ describe("[API80] exchanging changes", () => {
     note.doc.getText("body").insert(0, "ab");
     await settle(...peers);
     await cut(peers);
-    await demoted.write("note", "abc", { format: "text" });
+    await demoted.write("note", "abc", { format: "text", overwrite: true });
     await demoted.setRole("follower");
     await settle(...peers);
     note.doc.getText("body").delete(0, 1);

@@ -18,7 +18,7 @@ function usage(measure) {
 async function work(peer, space) {
   const text = "x".repeat(2_000);
   await peer.write(`${space}/page`, `${text}\n\nRemoved.`, { format: "markdown" });
-  await peer.write(`${space}/page`, text, { format: "markdown" });
+  await peer.write(`${space}/page`, text, { format: "markdown", overwrite: true });
   await peer.space(space).query("SELECT count(*) FROM documents");
 }
 

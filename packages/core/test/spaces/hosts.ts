@@ -11,7 +11,7 @@ import { WebSocket } from "ws";
 import * as Y from "yjs";
 import { ProviderSocket } from "../provider-socket.ts";
 
-export const put = (peer, name, text) => peer.write(name, text, { root: "body", format: "text" });
+export const put = (peer, name, text) => peer.write(name, text, { root: "body", format: "text", overwrite: true });
 export const textOf = async (peer, name) => (await peer.show(name))?.roots.body?.value;
 export const namesOf = (peer, options = {}) => peer.documents(options).map(({ name }) => name);
 export const stateOf = (peer, space) => peer.status().spaces.find(({ name }) => name === space)?.state;

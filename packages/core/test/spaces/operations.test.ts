@@ -34,7 +34,7 @@ const BY_NAME = {
   },
   show: async (host, name, own) => expect((await host.show(name)).fingerprint).toBe((await own.show(name)).fingerprint),
   read: async (host, name) => expect((await host.read(name, TEXT)).content).toBe("old"),
-  record: async (host, name) => expect(await host.record(name)).toEqual({ name, value: {} }),
+  record: async (host, name) => expect(await host.record(name)).toEqual({ name, value: {}, base: expect.any(String) }),
   write: async (host, name, own) => {
     await host.write(name, "new", TEXT);
     expect(await textOf(own, name)).toBe("new");

@@ -112,7 +112,7 @@ it("[SYN11] every space gives up its log once, after a write has found the disk 
   expect(postpone).toHaveBeenCalledOnce();
   for (const { peer, idle, logBytes, untilTruncated } of [full, resting]) {
     await untilTruncated();
-    await peer.write("n", "later", { format: "text" });
+    await peer.write("n", "later", { format: "text", overwrite: true });
     await idle.run();
     expect(logBytes()).toBeGreaterThan(TRUNCATED_BYTES);
   }

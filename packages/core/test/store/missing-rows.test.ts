@@ -12,7 +12,8 @@ import { connectClient, connectSynced } from "../stock-client.ts";
 const idOf = (name: string): string => `(SELECT id FROM document WHERE name = '${name}')`;
 const lose = (table: string, name: string): string => `DELETE FROM ${table} WHERE document = ${idOf(name)};`;
 const revert = (table: string): string => `DELETE FROM ${table}; INSERT INTO ${table} SELECT * FROM old.${table};`;
-const write = (peer, name: string, text: string) => peer.write(name, text, { format: "text", root: "body" });
+const write = (peer, name: string, text: string) =>
+  peer.write(name, text, { format: "text", root: "body", overwrite: true });
 const textOf = async (peer, name: string) => (await peer.read(name, { format: "text", root: "body" })).content;
 
 function change(folder: string, sql: string): void {

@@ -5,7 +5,7 @@
  * is then one more editor that was briefly offline. `record-edit.ts` merges its edit with everything written since.
  */
 import { createHash } from "node:crypto";
-import { DELETED_SINCE, formatBase, parseBase, unknownBase } from "@yarrow/content";
+import { DELETED_SINCE, baseRequired, formatBase, parseBase, unknownBase } from "@yarrow/content";
 import type { Base } from "@yarrow/content";
 import {
   editFile,
@@ -19,6 +19,7 @@ import {
   renderEdited,
   renderRoot,
   restoreBlocks,
+  rootsThatShowContent,
 } from "@yarrow/content/algorithms";
 import type { EditTarget, EditedRoot, LateContent, RecordedEdit } from "@yarrow/content/algorithms";
 import type { HiddenByWrite } from "@yarrow/content/conflicts";
@@ -237,8 +238,21 @@ function prepare(
   const target = targetOf(name, request, current, parts, late);
   const applyFile = request.format === "text" ? editTextFile : editFile;
   const apply = request.isFile === true ? applyFile : editRoot;
-  const recorded = recordFirstPatch(target, request) ?? recordEdit(target, (doc, draft) => apply(doc, request, draft));
+  let guardedRoots: readonly string[] = [];
+  const recorded =
+    recordFirstPatch(target, request) ??
+    recordEdit(target, (doc, draft) => {
+      if (replacesUnseen(request)) guardedRoots = rootsThatShowContent(doc);
+      return apply(doc, request, draft);
+    });
+  if (recorded.changed && guardedRoots.includes(recorded.result.root)) throw baseRequired(name, recorded.result.root);
   return preparedOf(name, request, current, parts, recorded);
+}
+
+/** Whether a request has whole content, and says nothing about the content that it would replace. */
+function replacesUnseen({ format, base, expects, overwrite, isFile }: ContentEdit): boolean {
+  const isWhole = format !== "merge-patch" && format !== "replace" && format !== "append";
+  return isWhole && base === undefined && expects === undefined && overwrite !== true && isFile !== true;
 }
 
 function targetOf(

@@ -25,6 +25,7 @@ export interface ContentEdit extends RootEdit {
   readonly author?: string | undefined;
   readonly isImport?: boolean | undefined;
   readonly expects?: string | undefined;
+  readonly overwrite?: boolean | undefined;
   /** The option `ignoreConflicts`. */
   readonly ignored?: readonly string[] | undefined;
   /** This process's earlier writes to the document. */

@@ -16,7 +16,7 @@ export function checkWriteOptions(options: ContentWriteOptions): void {
   checkFormat(options, WRITE_FORMATS);
   for (const option of ["root", "base"] as const) checkType(option, options[option], "string");
   // Null, 0 and "" can only mean false. Ignoring any other value would replace the content.
-  for (const option of ["dryRun", "append"] as const)
+  for (const option of ["dryRun", "append", "overwrite"] as const)
     if (options[option]) checkType(option, options[option], "boolean");
 }
 

@@ -231,6 +231,7 @@ export class PeerContent {
       lineBreaks,
       principal,
       expects,
+      overwrite,
     } = options;
     const { editorSchema: schema, ignoreConflicts: ignored } = this.#parts;
     const author = shared === true && base === undefined && isImport !== true ? principal : undefined;
@@ -241,6 +242,7 @@ export class PeerContent {
       base,
       principal,
       expects,
+      overwrite,
       schema,
       ignored,
       check,

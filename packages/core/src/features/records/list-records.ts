@@ -16,6 +16,7 @@ import type { FindParts } from "./find-records.ts";
 import { RECORDS_PAGE_BYTES, RECORDS_PAGE_MAX, TURN_RECORDS_MAX, TURN_RECORD_BYTES } from "./limits.ts";
 import { pageText, recordText } from "./page-text.ts";
 import type { Page } from "./page-text.ts";
+import { withBases } from "./record-bases.ts";
 import { foreignCursor, isCursor } from "./sort-cursor.ts";
 import { readInWorker, readSmallValue } from "./stored-records.ts";
 
@@ -30,12 +31,14 @@ export interface PageRequest extends Omit<RecordsOptions, "where"> {
   readonly limit: number;
   /** The application user, who gets a fair share of the query queue. */
   readonly user?: string | undefined;
+  /** With `bases`: returns the form of a base that the caller gets. */
+  readonly issueBase?: (name: string, base: string) => string;
 }
 
 /** See `Peer.records`. */
 export async function* listRecords<Value>(
   parts: ListParts,
-  { prefix, where, sort, fold, timeoutMs, signal }: RecordsOptions = {},
+  { prefix, where, sort, fold, bases, timeoutMs, signal }: RecordsOptions = {},
 ): AsyncGenerator<JsonRecord<Value>> {
   const unreadable: string[] = [];
   // A page only names its unreadable records, and the caller must be able to tell size from damage.
@@ -46,7 +49,7 @@ export async function* listRecords<Value>(
       throw error;
     });
   for (let after: string | null = ""; after !== null;) {
-    const request = { prefix, where, sort, fold, timeoutMs, signal, after, limit: RECORDS_PAGE_MAX };
+    const request = { prefix, where, sort, fold, bases, timeoutMs, signal, after, limit: RECORDS_PAGE_MAX };
     const text = await readPage({ ...parts, show }, request);
     const page = JSON.parse(text) as Page<Value>;
     yield* page.records;
@@ -61,7 +64,8 @@ export async function* listRecords<Value>(
 
 /** Resolves to the JSON of a {@link Page}. */
 export async function readPage(parts: ListParts, request: PageRequest): Promise<string> {
-  const text = await selectPage(parts, request);
+  const selected = await selectPage(parts, request);
+  const text = request.bases === true ? await addBases(parts, request, selected) : selected;
   if (parts.store.countQuarantined() === 0) return text;
   await parts.synced();
   const page = JSON.parse(text) as Page<unknown>;
@@ -81,6 +85,14 @@ export function checkSelection(
   const conditions = checkWhere(where);
   if (names.excludes(prefix)) throw names.refusal(prefix);
   return { prefix, conditions };
+}
+
+async function addBases(parts: ListParts, request: PageRequest, text: string): Promise<string> {
+  const { issueBase = (_name, base) => base } = request;
+  const page = JSON.parse(text) as Page<unknown>;
+  const found = await withBases(parts, page.records, checkSelection(parts, request).conditions);
+  const records = found.map((record) => ({ ...record, base: issueBase(record.name, record.base) }));
+  return `${JSON.stringify({ ...page, records })}\n`;
 }
 
 async function selectPage(parts: ListParts, request: PageRequest): Promise<string> {

@@ -3,7 +3,6 @@ import { RECORD_DIRECT_BYTES_MAX, readRoot } from "@yarrow/client/wire";
 import { YarrowError } from "@yarrow/protocol";
 import type { DocumentRow, Store } from "@yarrow/replica";
 import { loadVisible } from "@yarrow/replica/content";
-import type { JsonRecord } from "../../api/records.ts";
 import type { Show } from "../../documents/document-detail.ts";
 import { DamageError, LostError, readSmall } from "../../documents/reader.ts";
 import { NO_DATA, recordJson, sortedJson } from "../../documents/record-json.ts";
@@ -37,14 +36,6 @@ export async function readInWorker(show: Show, name: string, unreadable?: string
     unreadable?.push(name);
     return undefined;
   }
-}
-
-/** See `Peer.record`. */
-export async function readRecord<Value>(show: Show, name: string): Promise<JsonRecord<Value> | undefined> {
-  const document = await show(name, { aspects: ["record"] });
-  if (document?.state !== "alive") return undefined;
-  const value = JSON.parse(shownValue(document.record)) as Value;
-  return { name, value, ...(document.incomplete && { incomplete: true }) };
 }
 
 export function shownValue(json: string): string {

@@ -35,10 +35,16 @@ export interface WriteParts {
 
 interface WriteRequest extends Omit<WriteOptions, "expects"> {
   readonly isImport?: boolean | undefined;
-  /** Resolves to the actor, or throws if the caller lacks that right to the name. */
-  readonly authorize: (name: string, right: "write" | "manage") => UserActor | Promise<UserActor>;
+  /** Resolves to the actor, or throws if the caller lacks that right to the name, or may not use the base. */
+  readonly authorize: (name: string, right: "write" | "manage", base?: string) => UserActor | Promise<UserActor>;
   /** The message that the caller may see. */
   readonly describe?: (error: YarrowError) => string;
+}
+
+interface Patch {
+  readonly source: string;
+  readonly expects: "*" | undefined;
+  readonly base: string | undefined;
 }
 
 type Result = WrittenRecord | DeletedRecord | FailedRecord;
@@ -97,7 +103,7 @@ export async function writeEach(
         await parts.writer.awaitCopies(name, { copies, timeoutMs, signal });
         return { name, changed };
       }
-      const by = await asking.hold(lane, undefined, () => admit(parts, name, request, signal));
+      const by = await asking.hold(lane, undefined, () => admit(parts, name, patch.base, request, signal));
       const principal = by.user || request.principal;
       const options = {
         isImport,
@@ -108,11 +114,13 @@ export async function writeEach(
         signal,
         onCommitted,
         expects: patch.expects,
+        base: patch.base,
         ...PATCH,
       };
-      const written = mayBatch
-        ? parts.content.writeOneOfMany(name, patch.source, options)
-        : parts.content.writeSource(name, patch.source, options);
+      const written =
+        mayBatch && patch.base === undefined
+          ? parts.content.writeOneOfMany(name, patch.source, options)
+          : parts.content.writeSource(name, patch.source, options);
       const { changed, token } = await written.catch((error: unknown) => failPatch(parts, name, error));
       return { name, changed, token };
     } catch (error) {
@@ -208,10 +216,10 @@ async function failPatch({ show }: WriteParts, name: string, error: unknown): Pr
   throw new YarrowError("YARROW_DOCUMENT_NOT_FOUND", `${name} does not exist, and its patch has "exists": true`);
 }
 
-/** Returns the JSON of a patch with its precondition, or undefined for a deletion. */
-function patchOf(record: unknown): { readonly source: string; readonly expects: "*" | undefined } | undefined {
+/** Returns undefined for a deletion. */
+function patchOf(record: unknown): Patch | undefined {
   const fields = (typeof record === "object" ? (record ?? {}) : {}) as Record<string, unknown>;
-  const { name, value, delete: isDeletion, exists, ...others } = fields;
+  const { name, value, base, delete: isDeletion, exists, ...others } = fields;
   if (typeof name !== "string") throw new YarrowError("YARROW_NAME_INVALID", "a record needs a name that is a string");
   checkName(name);
   const [other] = Object.keys(others);
@@ -221,11 +229,16 @@ function patchOf(record: unknown): { readonly source: string; readonly expects: 
   }
   if (exists !== undefined && (exists !== true || isDeletion !== undefined))
     throw new YarrowError("YARROW_CONTENT_INVALID", '"exists" can only be true, and only in a record with a value');
+  if (base !== undefined && (typeof base !== "string" || isDeletion !== undefined))
+    throw new YarrowError(
+      "YARROW_CONTENT_INVALID",
+      '"base" must be the base of a read, and only in a record with a value',
+    );
   if (isDeletion === true && value === undefined) return undefined;
   if (isDeletion !== undefined)
     throw new YarrowError("YARROW_CONTENT_INVALID", 'a record has either a value or "delete": true, and not both');
   const source = stringifyJson(value, true);
-  if (source.startsWith("{")) return { source, expects: exists === true ? "*" : undefined };
+  if (source.startsWith("{")) return { source, base, expects: exists === true ? "*" : undefined };
   throw new YarrowError("YARROW_CONTENT_INVALID", "the value of a record must be a JSON object");
 }
 
@@ -233,16 +246,17 @@ function patchOf(record: unknown): { readonly source: string; readonly expects: 
 async function admit(
   { enter, loader }: WriteParts,
   name: string,
+  base: string | undefined,
   { authorize }: WriteRequest,
   signal: AbortSignal | undefined,
 ): Promise<UserActor> {
   signal?.throwIfAborted();
-  const by = await authorize(name, "write");
+  const by = await authorize(name, "write", base);
   enter(name);
   if (loader?.isNeededToEdit(name) !== true) return by;
   await loader.loadToEdit(name, signal);
   // A load can take longer than a grant lasts.
-  const renewed = await authorize(name, "write");
+  const renewed = await authorize(name, "write", base);
   enter(name);
   return renewed;
 }

@@ -1,5 +1,5 @@
 /** Routes that write content as Markdown, ProseMirror JSON, a Delta, JSON or text, and the response for reading it. */
-import { CONTENT_BYTES_MAX, formatBase, parseBase, unknownBase } from "@yarrow/content";
+import { CONTENT_BYTES_MAX, parseBase } from "@yarrow/content";
 import { DOCUMENT_BYTES_MAX, YarrowError } from "@yarrow/protocol";
 import { z } from "zod";
 import type { WriteResult } from "../../api/content.ts";
@@ -9,7 +9,7 @@ import { bodyText } from "../body-text.ts";
 import { Reply } from "../reply.ts";
 import { choice, flag, list, rawBody, route, text, waiting, whole } from "../route.ts";
 import type { BodySpec, RawBody, RouteContext } from "../route.ts";
-import { wasIssued } from "../signed-base.ts";
+import { checkBase } from "../signed-base.ts";
 
 export const MARKDOWN = "text/markdown";
 export const TEXT = "text/plain";
@@ -55,6 +55,9 @@ const richText = {
 export const putQuery = {
   ...writing,
   ...richText,
+  overwrite: flag()
+    .describe("Without `base` or `If-Match`: replace existing content, including edits that you have not seen.")
+    .optional(),
   format: choice("markdown", "prosemirror", "json", "text", "delta")
     .describe("The format of the body. Default: by Content-Type. JSON for a rich text root is ProseMirror JSON.")
     .optional(),
@@ -124,13 +127,6 @@ export function putContent(context: RouteContext<PutQuery, RawBody>): Promise<Wr
   return write(context, context.query.format ?? FORMAT_OF_TYPE[context.body.type] ?? "text");
 }
 
-/** Call it in the same turn of the event loop as the read that it belongs to. Undefined if there is no document. */
-export function currentBase({ peer, name }: RouteContext<unknown, unknown>): string | undefined {
-  // A name sorts before all longer names that start with it.
-  const [found] = peer.documents({ prefix: name, limit: 1 });
-  return found?.name === name ? formatBase({ ...found, changedMs: found.changedAt.getTime() }) : undefined;
-}
-
 export function isRichFormat(format: string | undefined): format is "markdown" | "prosemirror" | "delta" {
   return format === "markdown" || format === "prosemirror" || format === "delta";
 }
@@ -147,8 +143,7 @@ function write(
   format: SourceOptions["format"],
 ): Promise<WriteResult> {
   const { content, name, body, query, expects, signal, by, principal } = context;
-  if (query.base !== undefined && !mayUseBase(context, query.base))
-    throw unknownBase(name, "without the right to history, an earlier base must come from your own read at this peer");
+  if (query.base !== undefined) checkBase(context, query.base);
   const source = bodyText(body);
   if (JSON_FORMATS.has(format)) refuseOwnDescription(name, source);
   const wantsTransition = context.caller.history !== false;
@@ -178,11 +173,4 @@ function parseIfJson(source: string): unknown {
     if (error instanceof SyntaxError) return undefined;
     throw error;
   }
-}
-
-/** The current state hides nothing, so its base may also come from another peer or user. */
-function mayUseBase(context: RouteContext<unknown, unknown>, base: string): boolean {
-  if (context.caller.history !== false || wasIssued(context, base)) return true;
-  const [given, current] = [parseBase(base), parseBase(currentBase(context) ?? "")];
-  return given !== undefined && given.incarnation === current?.incarnation && given.fingerprint === current.fingerprint;
 }

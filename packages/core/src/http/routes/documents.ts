@@ -16,14 +16,13 @@ import { Reply, objectReply } from "../reply.ts";
 import { choice, flag, list, rawBody, route, text, waiting, whole } from "../route.ts";
 import { readableNames } from "./lineage.ts";
 import type { RouteContext } from "../route.ts";
-import { issueBase } from "../signed-base.ts";
+import { currentBase, issueBase } from "../signed-base.ts";
 import {
   BASE_HEADER,
   INCOMPLETE_HEADER,
   MARKDOWN,
   contentReply,
   contentWritten,
-  currentBase,
   hasVersionBase,
   isPlainText,
   isRichFormat,

@@ -16,6 +16,7 @@ import { HttpError, errorBody, isInternal, jsonReply } from "../error-reply.ts";
 import { Reply } from "../reply.ts";
 import { actorOf, flag, jsonBody, list, prefixScope, route, text, whole } from "../route.ts";
 import type { RouteContext } from "../route.ts";
+import { checkBase, issueBase } from "../signed-base.ts";
 import { waitForWrite, waitQuery } from "../wait-for.ts";
 import { contentWritten, putQuery } from "./content.ts";
 import { incomplete } from "./documents.ts";
@@ -38,6 +39,7 @@ const patch = z.unknown().meta({
   properties: {
     name: { type: "string" },
     value: { type: "object", additionalProperties: true, description: "A JSON merge patch." },
+    base: { type: "string", description: "With `value`: the base of a read. Edits made since then are preserved." },
     exists: { const: true, description: "With `value`: fail instead of creating a record that does not exist." },
     delete: {
       const: true,
@@ -77,12 +79,20 @@ const sort = text()
   .optional();
 const after = text().describe("The `next` value of the previous page.").optional();
 const FOLD = "With `sort`: order strings without regard to case and accents.";
+const BASES = "Give each record its `base`, for a write whose value is computed from this read.";
 const COUNT = "Return only the `total` of the records that match. It takes no `sort`, `fold`, `after` or `limit`.";
 const LIMIT = `Default ${DOCUMENTS_PAGE}.`;
 const TIMEOUT = "With `where`, `sort` or `waitFor`: the timeout, as for a query.";
 
 const page = z.object({
-  records: list(z.object({ name: z.string(), value: z.record(z.string(), z.unknown()), incomplete })),
+  records: list(
+    z.object({
+      name: z.string(),
+      value: z.record(z.string(), z.unknown()),
+      base: text().describe("Only with `bases`.").optional(),
+      incomplete,
+    }),
+  ),
   next: z.string().nullable().describe("Null on the last page. A page of large records ends before `limit`."),
   total: z.number().describe("Only with `count`: the number of records that match.").optional(),
   unreadable: list(z.string()).describe("The names that were left out because they cannot be read.").optional(),
@@ -100,6 +110,7 @@ export const recordRoutes = {
         .optional(),
       sort,
       fold: flag().describe(FOLD).optional(),
+      bases: flag().describe(BASES).optional(),
       after,
       limit: whole(1, RECORDS_PAGE_MAX).describe(LIMIT).optional(),
       count: flag().describe(COUNT).optional(),
@@ -120,6 +131,7 @@ export const recordRoutes = {
         where: conditions.optional(),
         sort,
         fold: z.boolean().describe(FOLD).optional(),
+        bases: z.boolean().describe(BASES).optional(),
         after,
         waitFor: waitQuery.waitFor,
         limit: z.int().min(1).max(RECORDS_PAGE_MAX).describe(LIMIT).optional(),
@@ -173,7 +185,7 @@ export const recordRoutes = {
     handle: async (context) => {
       const { records, body, query, principal, signal } = context;
       const hooks = {
-        authorize: (name: string, right: Right) => authorize(context, name, right),
+        authorize: (name: string, right: Right, base?: string) => authorize(context, name, right, base),
         describe: describer(context),
       };
       await context.earlierDeletions(namesOf(body.records));
@@ -197,6 +209,7 @@ async function replyWithPage(context: RouteContext<unknown, unknown>, request: L
     ...request,
     limit: request.limit ?? DOCUMENTS_PAGE,
     user: caller.user,
+    issueBase: (name, base) => issueBase({ ...context, name }, base),
     signal,
   });
   return new Reply(200, { "content-type": "application/json" }, json);
@@ -224,15 +237,14 @@ function parseWhere(where: string): unknown {
 }
 
 /** A grant for a prefix vouches only for reading, so each name is authorized by itself. */
-async function authorize(
-  { query: { prefix = "" }, check, principal }: WriteContext,
-  name: string,
-  right: Right,
-): Promise<UserActor> {
+async function authorize(context: WriteContext, name: string, right: Right, base?: string): Promise<UserActor> {
+  const { prefix = "" } = context.query;
   if (!name.startsWith(prefix))
     throw new YarrowError("YARROW_NAME_INVALID", `the name does not start with the prefix ${JSON.stringify(prefix)}`);
   try {
-    return actorOf(await check(right, { name }), principal);
+    const caller = await context.check(right, { name });
+    if (base !== undefined) checkBase({ ...context, caller, name }, base);
+    return actorOf(caller, context.principal);
   } catch (error) {
     if (!(error instanceof HttpError)) throw error;
     const message = error.hint === undefined ? error.message : `${error.message}. ${error.hint}`;

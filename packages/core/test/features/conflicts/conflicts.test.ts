@@ -106,7 +106,7 @@ it("[CNF1] a field that arrives in a shared map which a write has replaced is no
   const peer = await startPeer();
   await edit(peer, (doc) => doc.getMap("data").set("rows", Y.Array.from([new Y.Map([["x", "old"]])])));
   const user = await offlineUser(peer);
-  await peer.write("a", { rows: [{}] }, { ...JSON_FORMAT, root: "data" });
+  await peer.write("a", { rows: [{}] }, { ...JSON_FORMAT, root: "data", overwrite: true });
   await user.send((doc) => doc.getMap("data").get("rows").get(0).set("y", "late"));
   const conflicts = await textsOf(peer);
   expect(JSON.stringify([conflicts, await peer.read("a", { ...JSON_FORMAT, root: "data" })])).toContain("late");
@@ -217,7 +217,7 @@ describe("at one peer", () => {
     const peer = await startPeer();
     await peer.write("a", first, JSON_FORMAT);
     const { base } = await peer.read("a", JSON_FORMAT);
-    await peer.write("a", make("damaged"), { ...JSON_FORMAT, principal: "bob" });
+    await peer.write("a", make("damaged"), { ...JSON_FORMAT, principal: "bob", overwrite: true });
     await peer.write("a", make("missing"), { ...JSON_FORMAT, base });
     const conflicts = await peer.conflicts();
     expect(conflicts).toMatchObject([{ kind: "overwritten", path, value: "damaged", by: "bob" }]);

@@ -32,7 +32,7 @@ async function hideReverts(cases, reconnect = heal) {
     const { name, create, changed, format } = one;
     await create?.(peer);
     saved.push({ ...one, ...(await peer.read(name, format)), version: await peer.saveVersion(name, { label: "old" }) });
-    await peer.write(name, changed, format);
+    await peer.write(name, changed, { ...format, overwrite: true });
   }
   await heal(peers);
   await cut(peers);

@@ -59,7 +59,9 @@ describe.each([
     const [list, version] = [await listAt(peer), await peer.saveVersion("a", { label: "first" })];
     await edit(peer, onList(replaceLast(card("b"))));
     const [user, [other]] = [await offlineUser(peer), await listAt(peer)];
-    await (how === "write" ? peer.write("a", { list }, DATA) : peer.restoreVersion("a", version.id));
+    await (how === "write"
+      ? peer.write("a", { list }, { ...DATA, overwrite: true })
+      : peer.restoreVersion("a", version.id));
     await user.send(move);
     expect(await listAt(peer)).toEqual(list);
     expect(new Set(await restoreAll(peer))).toEqual(new Set([...list, { ...other, x: 7 }]));

@@ -85,7 +85,7 @@ describe("a demotion", () => {
     const writer = await startWriter();
     await writer.write("a", "One day.\n\nTwo.\n\nThree.\n\nFour.", MARKDOWN);
     const user = await offlineUser(writer);
-    await writer.write("a", "Two.\n\nThree.\n\nFour.\n\nOne day.", MARKDOWN);
+    await writer.write("a", "Two.\n\nThree.\n\nFour.\n\nOne day.", { ...MARKDOWN, overwrite: true });
     await user.send((doc) => doc.getXmlFragment("default").get(0).get(0).insert(8, " Early"));
     await writer.setRole("follower");
     expect(await contentOf(writer)).toBe("Two.\n\nThree.\n\nFour.\n\nOne day. Early");

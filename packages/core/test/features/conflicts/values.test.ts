@@ -145,7 +145,7 @@ describe("a value that nobody wrote", () => {
     LONG,
     async () => {
       const peers = await split();
-      const write = (peer, text) => peer.write("t", text, { format: "text" });
+      const write = (peer, text) => peer.write("t", text, { format: "text", overwrite: true });
       for (const line of ["ab", "a"]) await write(peers[0], `${line.repeat(300)} 10 mg`);
       const texts = ["20", "30"].map((amount) => `${"a".repeat(300)} ${amount} mg`);
       const restore = async (peer, text) =>

@@ -4,7 +4,7 @@ import { rootsEqual, startLine, startPeer, temporaryFolder, until } from "../../
 import { byName } from "./receiver.ts";
 
 const NEVER = { debounceMs: 600_000 };
-const write = (peer, name, text = "text") => peer.write(name, text, { format: "text" });
+const write = (peer, name, text = "text") => peer.write(name, text, { format: "text", overwrite: true });
 
 /** A consumer that reads each document from the peer, as a store does. */
 async function startStore(peer, options, before = (_name) => Promise.resolve()) {

@@ -72,9 +72,9 @@ describe("the client ids of a peer", () => {
     const data = temporaryFolder();
     const peer = await startPeer({ data });
     const round = async (n) => {
-      await peer.write("a", `Step ${n}`, MARKDOWN);
+      await peer.write("a", `Step ${n}`, { ...MARKDOWN, overwrite: true });
       await expect(peer.write("a", "no", { ...MARKDOWN, expects: "0".repeat(32) })).rejects.toThrow("fingerprint");
-      await askPeer(data, "PUT", "/documents/b", `Step ${n}\n`, TEXT);
+      await askPeer(data, "PUT", "/documents/b?overwrite=true", `Step ${n}\n`, TEXT);
       expect((await askPeer(data, "PUT", "/documents/b", "no", { ...TEXT, "if-match": '"other"' })).status).toBe(412);
       await askPeer(data, "POST", "/documents/b", "line", TEXT);
     };
@@ -177,7 +177,7 @@ describe("a repeated write", () => {
     const peer = await startPeer();
     await peer.write("a", "One.\n\nTwo words.", MARKDOWN);
     const { base } = await peer.read("a", MARKDOWN);
-    await peer.write("a", "One.", MARKDOWN);
+    await peer.write("a", "One.", { ...MARKDOWN, overwrite: true });
     expect((await peer.write("a", "One.\n\nTwo more words.", { ...MARKDOWN, base })).changed).toBe(false);
   });
 });

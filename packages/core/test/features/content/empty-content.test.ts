@@ -23,7 +23,7 @@ it.each([[[{}]], [[[]]], [[{}, [], [1], []]], [[[], {}, { a: 1 }, {}]], [[[1], [
   async (values) => {
     const peer = await startPeer();
     for (const value of values) {
-      await peer.write("a", value, { format: "json" });
+      await peer.write("a", value, { format: "json", overwrite: true });
       expect((await peer.read("a", { format: "json" })).content).toEqual(value);
       expect(await peer.write("a", value, { format: "json" })).toMatchObject({ changed: false });
     }

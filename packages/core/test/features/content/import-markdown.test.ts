@@ -47,7 +47,9 @@ it("[MOV23] plain text beside front matter is read and written over HTTP without
   const peer = await startPeer({ authorize });
   for (const root of ["frontMatter", "source"]) await peer.write("page", "Old", { format: "text", root });
   const headers = { authorization: "Bearer write", "content-type": "text/plain" };
-  await peer.fetch(new Request("http://localhost/documents/page", { method: "PUT", headers, body: "New" }));
+  await peer.fetch(
+    new Request("http://localhost/documents/page?overwrite=true", { method: "PUT", headers, body: "New" }),
+  );
   const response = await peer.fetch(new Request("http://localhost/documents/page?format=text", { headers }));
   expect(await response.text()).toBe("New");
   expect((await peer.show("page")).roots).toMatchObject({ frontMatter: { value: "Old" }, source: { value: "New" } });

@@ -211,7 +211,7 @@ it("[EDT300] a retry of the write joins no correction to the old word", async ()
 
 it("[EDT300] corrections in a block that the write has deleted stay apart", async () => {
   const { name, send } = await start();
-  await here.write(name, REST, MARKDOWN);
+  await here.write(name, REST, { ...MARKDOWN, overwrite: true });
   await send(here, atOnce(CORRECTION, keys("until ", "Monday", "Friday")));
   expect(await contentOf(here, name)).toBe(`${REST}\n\n25 Friday`);
 });
@@ -227,7 +227,7 @@ describe("a value that replaces another in an array of a moved element", () => {
   const [a, b] = [{ id: "a" }, { id: "b" }];
   async function replaceAt(peer) {
     const name = `list-${count++}`;
-    const write = (steps) => here.write(name, { steps }, { format: "json", shared: true });
+    const write = (steps) => here.write(name, { steps }, { format: "json", shared: true, overwrite: true });
     await write([a, b, { id: "c", doses: [10, 7] }]);
     await settle(here, there);
     const user = await offlineUser(here, name);

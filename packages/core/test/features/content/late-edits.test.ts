@@ -61,7 +61,7 @@ describe("typing that arrives after its block has moved", () => {
     LONG,
     async () => {
       const { peer, user, send } = await start();
-      await peer.write("a", MOVED, MARKDOWN);
+      await peer.write("a", MOVED, { ...MARKDOWN, overwrite: true });
       await send((first) => first.applyDelta([{ retain: 4 }, { delete: 3 }, { insert: "week" }]));
       Y.applyUpdate(user, (await peer.show("a")).update);
       await peer.importUpdate("a", Y.encodeStateAsUpdate(user));
@@ -73,7 +73,7 @@ describe("typing that arrives after its block has moved", () => {
     const [here, there] = await startLine(2);
     await there.waitFor((await here.write("a", OLD, MARKDOWN)).token);
     await here.pauseLinks(true);
-    await here.write("a", MOVED, MARKDOWN);
+    await here.write("a", MOVED, { ...MARKDOWN, overwrite: true });
     await using user = await there.open("a");
     firstText(user.doc).insert(8, " Soonx");
     firstText(user.doc).delete(13, 1);
@@ -195,7 +195,7 @@ describe("typing that arrives after its block has moved and its document was ren
     const [here, there] = await startLine(2);
     await there.waitFor((await here.write("a", OLD, MARKDOWN)).token);
     await here.pauseLinks(true);
-    await here.write("a", MOVED, MARKDOWN);
+    await here.write("a", MOVED, { ...MARKDOWN, overwrite: true });
     return [here, there];
   }
 
@@ -220,7 +220,7 @@ describe("typing that arrives after its block has moved and its document was ren
       const [here, there] = await startLine(2);
       await here.write("a", OLD, MARKDOWN);
       const { update } = await here.show("a");
-      await there.waitFor((await here.write("a", MOVED, MARKDOWN)).token);
+      await there.waitFor((await here.write("a", MOVED, { ...MARKDOWN, overwrite: true })).token);
       await here.pauseLinks(true);
       await here.rename("a", "z");
       await there.importUpdate("a", typedInto(update));
@@ -234,7 +234,7 @@ describe("typing that arrives after its block has moved and its document was ren
     await here.pauseLinks(true);
     for (const peer of [here, there]) await peer.write("a", OLD, MARKDOWN);
     const { update } = await there.show("a");
-    await here.write("a", MOVED, MARKDOWN);
+    await here.write("a", MOVED, { ...MARKDOWN, overwrite: true });
     // A third site would pass the write on like this.
     await there.importUpdate("a", (await here.show("a")).update);
     await here.rename("a", "z");
@@ -260,7 +260,7 @@ describe("typing that arrives after its block has moved and its document was ren
     await here.write("other", OLD, MARKDOWN);
     const user = new Y.Doc();
     Y.applyUpdate(user, (await here.show("other")).update);
-    await here.write("other", MOVED, MARKDOWN);
+    await here.write("other", MOVED, { ...MARKDOWN, overwrite: true });
     firstText(user).insert(8, " Late");
     await here.importUpdate("other", Y.encodeStateAsUpdate(user));
     await expect.poll(async () => (await here.read("other", MARKDOWN)).content).toContain("Late");
@@ -339,7 +339,7 @@ describe("late typing in a block with deleted content", () => {
       target.insert(2, "Late");
       // Unformatted typing is followed by a new item that repeats the formats around it.
       target.insert(1, "r", {});
-      await peer.write(first, node("doc", [node("horizontalRule")]), JSON_FORMAT);
+      await peer.write(first, node("doc", [node("horizontalRule")]), { ...JSON_FORMAT, overwrite: true });
       if (name !== first) await peer.rename(first, name);
       await peer.importUpdate(name, Y.encodeStateAsUpdate(user, before));
       await expect.poll(() => readable(peer, name)).toContain("Late");

@@ -47,10 +47,10 @@ describe("a dry run", () => {
       const peer = await startPeer();
       await peer.write("a", old, { format: first });
       const before = await traces(peer);
-      const preview = await peer.write("a", content, { format, dryRun: true });
+      const preview = await peer.write("a", content, { format, dryRun: true, overwrite: true });
       expect(await traces(peer)).toEqual(before);
       expect(preview).toEqual({ ...preview, changed: true, baseBefore: undefined, baseAfter: undefined });
-      const { root } = await peer.write("a", content, { format });
+      const { root } = await peer.write("a", content, { format, overwrite: true });
       expect(preview.content).toEqual((await peer.read("a", { format: shown, root })).content);
     },
   );
@@ -65,7 +65,7 @@ describe("a dry run", () => {
     const peer = await startPeer();
     await peer.write("a", "One.\n\nTwo.\n", { format: "markdown" });
     const { base } = await peer.read("a", { format: "markdown" });
-    await peer.write("a", "One, typed.\n\nTwo.\n", { format: "markdown" });
+    await peer.write("a", "One, typed.\n\nTwo.\n", { format: "markdown", overwrite: true });
     const before = await traces(peer);
     const { content } = await peer.write("a", "First. One.\n", { format: "markdown", base, dryRun: true });
     expect([content, await traces(peer)]).toEqual(["First. One, typed.\n", before]);
@@ -110,7 +110,9 @@ describe("a dry run", () => {
     const peer = await startPeer({ data });
     await peer.write("a", "one two", { format: "text" });
     const before = await traces(peer);
-    const put = await askPeer(data, "PUT", "/documents/a?dryRun=true", "three", { "content-type": "text/plain" });
+    const put = await askPeer(data, "PUT", "/documents/a?dryRun=true&overwrite=true", "three", {
+      "content-type": "text/plain",
+    });
     const patch = await askPeer(data, "PATCH", "/documents/a?dryRun=true&format=replace", {
       find: "one",
       replace: "1",

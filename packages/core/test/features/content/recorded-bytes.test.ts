@@ -66,7 +66,10 @@ async function play(name, kind) {
   const read = () => peer.read(name, { format, root });
   const change = (what, { content }, base) => {
     const changed = kind.change(randomFor(name + what), content);
-    return step(what, peer.write(name, changed, { ...kind.options, format: changeFormat, root, base }));
+    return step(
+      what,
+      peer.write(name, changed, { ...kind.options, format: changeFormat, root, base, overwrite: true }),
+    );
   };
   const type = async (what) => {
     const doc = await stored(name);

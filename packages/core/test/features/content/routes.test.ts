@@ -38,7 +38,7 @@ describe("content over HTTP", () => {
       paragraph("first ", text("edition", "bold")),
     ]);
     expect(json.json()).toEqual(fullSchema.nodeFromJSON(expected).toJSON());
-    await ask("PUT", "/documents/a", JSON.parse(json.text.replace("first", "second")));
+    await ask("PUT", "/documents/a?overwrite=true", JSON.parse(json.text.replace("first", "second")));
     const markdown = await ask("GET", "/documents/a?root=default&format=markdown");
     expect([markdown.headers["content-type"], markdown.text]).toEqual([
       "text/markdown; charset=utf-8",
@@ -148,7 +148,7 @@ describe("content over HTTP", () => {
     await peer.write("a", "*old*", AS_MARKDOWN);
     const at = peer.documents()[0].changedAt.getTime();
     await until(() => Date.now() > at + 5);
-    await peer.write("a", "new", AS_MARKDOWN);
+    await peer.write("a", "new", { ...AS_MARKDOWN, overwrite: true });
     expect((await ask("GET", `/past/a?at=${at}&format=markdown`)).text).toBe("*old*\n");
     expect((await ask("GET", `/past/b?at=${at}&format=markdown`)).status).toBe(404);
   });
@@ -169,7 +169,9 @@ describe("peer.write", () => {
 
   it("lets the last of several concurrent writes without a base win", async () => {
     const peer = await startPeer();
-    await Promise.all(["one", "two", "three"].map((word) => peer.write("a", word, AS_MARKDOWN)));
+    await Promise.all(
+      ["one", "two", "three"].map((word) => peer.write("a", word, { ...AS_MARKDOWN, overwrite: true })),
+    );
     expect(await markdownOf(peer, "a")).toBe("three\n");
   });
 
@@ -177,7 +179,7 @@ describe("peer.write", () => {
     const peer = await startPeer();
     const stop = new AbortController();
     const waiting = peer.write("a", "one", { ...AS_MARKDOWN, copies: 1, timeoutMs: 600_000, signal: stop.signal });
-    await peer.write("a", "two", AS_MARKDOWN);
+    await peer.write("a", "two", { ...AS_MARKDOWN, overwrite: true });
     stop.abort(new Error("stopped"));
     await expect(waiting).rejects.toThrow("stopped");
     expect(await markdownOf(peer, "a")).toBe("two\n");

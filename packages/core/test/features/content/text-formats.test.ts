@@ -26,7 +26,7 @@ describe("a Delta", () => {
     const { peer, ask } = await start();
     expect((await ask("PUT", "/documents/a?format=delta", recipe("pie"))).json()).toMatchObject({ root: "quill" });
     const { id } = await peer.saveVersion("a", { label: "first" });
-    await peer.write("a", recipe("stew").ops, DELTA);
+    await peer.write("a", recipe("stew").ops, { ...DELTA, overwrite: true });
     expect((await ask("GET", "/documents/a?format=delta")).json()).toEqual({ ops: recipe("stew").ops });
     expect((await ask("GET", `/past/a?format=delta&version=${id}`)).json()).toEqual({ ops: recipe("pie").ops });
   });

@@ -84,8 +84,8 @@ describe("an earlier state", () => {
     const first = await peer.read("a", MARKDOWN);
     const { id } = await peer.saveVersion("a", { label: "first" });
     const { baseBefore, baseAfter } = await peer.write("a", "plain", { format: "text", root: "title" });
-    await peer.write("a", "two", MARKDOWN);
-    await peer.write("a", "changed", { format: "text", root: "title" });
+    await peer.write("a", "two", { ...MARKDOWN, overwrite: true });
+    await peer.write("a", "changed", { format: "text", root: "title", overwrite: true });
     await peer.compact();
     const past = async (query) => (await askPeer(data, "GET", `/past/a?${query}`)).text;
     for (const version of [id, first.base]) {
@@ -111,13 +111,18 @@ describe("an earlier state", () => {
   it("[AGT12] is hidden from a user without the right to history, who gets no bases", async () => {
     const peer = await startPeer({ authorize: () => ({ user: "ann", access: "write", history: false }) });
     const { baseAfter } = await peer.write("a", "secret", MARKDOWN);
-    await peer.write("a", "public", MARKDOWN);
+    await peer.write("a", "public", { ...MARKDOWN, overwrite: true });
     const ask = (path, init?) => fetch(`${peer.url.replace(/^ws/, "http")}${path}`, init);
     const put = (query) =>
       ask(`/documents/a?${query}`, { method: "PUT", body: "new", headers: { "content-type": "text/markdown" } });
     expect((await ask(`/past/a?version=${baseAfter}`)).status).toBe(403);
     expect((await put(`dryRun=true&base=${baseAfter}`)).status).toBe(409);
-    expect(await (await put("dryRun=true")).json()).toMatchObject({ content: "new\n" });
-    expect(Object.keys(await (await put("")).json()).sort()).toEqual(["changed", "others", "root", "token"]);
+    expect(await (await put("dryRun=true&overwrite=true")).json()).toMatchObject({ content: "new\n" });
+    expect(Object.keys(await (await put("overwrite=true")).json()).sort()).toEqual([
+      "changed",
+      "others",
+      "root",
+      "token",
+    ]);
   });
 });

@@ -528,11 +528,10 @@ describe("a restore", () => {
         const { id } = await peer.saveVersion("plan", { label: "first" });
         await peer.delete("plan");
         await peer.restoreVersion("plan", id);
-        await peer.write(
-          "plan",
-          "New.\n\nThe very first step.\n\nThe second step.\n\nThe third step.\n\nEnd.\n",
-          markdown,
-        );
+        await peer.write("plan", "New.\n\nThe very first step.\n\nThe second step.\n\nThe third step.\n\nEnd.\n", {
+          ...markdown,
+          overwrite: true,
+        });
         return id;
       });
       await edit(there, "plan", (_body, doc) => {

@@ -18,7 +18,11 @@ const CREATIONS = [
   ["a copy", (peer) => peer.copy("template", "untitled")],
   ["an update", (peer) => peer.importUpdate("untitled", TEMPLATE)],
   ["an import", (peer) => peer.importState("untitled", { incarnation: 1, fence: [], update: TEMPLATE })],
-  ["two writes", (peer) => peer.write("untitled", "Tit", TEXT).then(() => peer.write("untitled", "Title.", TEXT))],
+  [
+    "two writes",
+    (peer) =>
+      peer.write("untitled", "Tit", TEXT).then(() => peer.write("untitled", "Title.", { ...TEXT, overwrite: true })),
+  ],
 ];
 
 function typed(doc, text) {

@@ -315,7 +315,7 @@ describe("[APP9] deleted documents and partitions", () => {
     await until(() => peers.every((peer) => peer.status().filling === undefined));
     await a.pauseLinks(true);
     await b.show("read");
-    await b.write("edited", "Stored and edited", { format: "markdown" });
+    await b.write("edited", "Stored and edited", { format: "markdown", overwrite: true });
     await until(() => rootsEqual([b, c]));
     // One peer's edit reaches the other only through the application, which does not make it any less of an edit.
     await c.pauseLinks(true);

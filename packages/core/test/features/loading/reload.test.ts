@@ -277,7 +277,7 @@ describe("[APP17] events", () => {
     await peer.importUpdate("page", edited);
     await reopen(withText(" Wednesday", edited));
     expect(await marks()).toEqual([undefined]);
-    await peer.write("other", "edited after its load", { format: "text" });
+    await peer.write("other", "edited after its load", { format: "text", overwrite: true });
     await peer.delete("page");
     expect(await marks()).toEqual([undefined, undefined]);
   });

@@ -11,7 +11,7 @@ const PATIENT = { timeoutMs: 60_000 };
 async function writeAll(peer, contents) {
   for (const [name, value] of Object.entries(contents))
     await (typeof value === "string"
-      ? peer.write(name, value, { format: "markdown", check: false })
+      ? peer.write(name, value, { format: "markdown", check: false, overwrite: true })
       : peer.writeRecords([{ name, value }]));
 }
 

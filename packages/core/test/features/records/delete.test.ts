@@ -74,7 +74,11 @@ it("[BLK12] a patch with exists changes a record, but neither creates nor revive
     ...invalid.map(() => "YARROW_CONTENT_INVALID"),
   ]);
   const records = await Promise.all(["kept", "gone", "never"].map((name) => peer.record(name)));
-  expect(records).toStrictEqual([{ name: "kept", value: { fresh: 1, old: 1 } }, undefined, undefined]);
+  expect(records).toStrictEqual([
+    { name: "kept", value: { fresh: 1, old: 1 }, base: expect.any(String) },
+    undefined,
+    undefined,
+  ]);
 });
 
 it("[BLK12] a deletion wins over a patch with exists that is being prepared", async () => {

@@ -23,7 +23,7 @@ async function startTeam(options = {}) {
     return access && { user, access };
   };
   const peer = await startPeer({ authorize, ...options });
-  const write = (text) => peer.write(NAME, text, { format: "text", root: "text" });
+  const write = (text) => peer.write(NAME, text, { format: "text", root: "text", overwrite: true });
   /** Resolves when `authorize` is asked again, to a function that gives its answer. */
   const revoke = async (user) => {
     const question = { asked: Promise.withResolvers(), answer: Promise.withResolvers() };

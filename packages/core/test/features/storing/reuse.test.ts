@@ -74,7 +74,7 @@ test("[ROW22] each store reads the same Markdown as a fresh conversion", async (
   const table = new Table();
   const peer = await table.startPeer();
   for (const content of states) {
-    await peer.write("page", { type: "doc", content }, { format: "prosemirror", check: false });
+    await peer.write("page", { type: "doc", content }, { format: "prosemirror", check: false, overwrite: true });
     await peer.flush("page");
     const fresh = await peer.read("page", { format: "markdown" });
     expect(await table.requests.at(-1).read({ format: "markdown" })).toBe(fresh.content);

@@ -74,7 +74,7 @@ describe("[ROW4] a rewritten row wins", () => {
     const served = withText("New plan");
     table.set("page", yjs(served));
     await peer.flush("page");
-    await peer.write("page", "The New plan", { format: "text" });
+    await peer.write("page", "The New plan", { format: "text", overwrite: true });
     await peer.flush("page");
     table.set("page", yjs(withText(", agreed", served)));
     await peer.flush("page");
@@ -220,7 +220,7 @@ describe("[ROW8] reset", () => {
   test.each([true, false])("goes back to an earlier state of the same document (with store: %s)", async (hasStore) => {
     const { table, peer } = await start(undefined, hasStore ? {} : { store: undefined });
     const earlier = table.bytes();
-    await peer.write("page", "Old, but vandalized", { format: "text" });
+    await peer.write("page", "Old, but vandalized", { format: "text", overwrite: true });
     await settle(peer);
     table.set("page", yjs(earlier));
     const { changed, version } = await peer.reset("page");

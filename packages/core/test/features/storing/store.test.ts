@@ -52,7 +52,7 @@ describe("[ROW1] store", () => {
 
   test("gets an edit that only deletes", async () => {
     const { table, peer } = await start();
-    await peer.write("page", "", { format: "text" });
+    await peer.write("page", "", { format: "text", overwrite: true });
     await peer.flush("page");
     expect(table.text()).toBe("");
   });
@@ -165,7 +165,7 @@ describe("[ROW1] store", () => {
 describe("[ROW2] a store that does not succeed", () => {
   test("is repeated with the edits of the server that came between", async () => {
     const { table, peer } = await start();
-    await peer.write("page", "Last Monday", { format: "text" });
+    await peer.write("page", "Last Monday", { format: "text", overwrite: true });
     table.beforeStore = () => {
       table.beforeStore = () => {};
       table.set("page", yjs(withText(" Tuesday", table.bytes())));
@@ -248,7 +248,7 @@ describe("[ROW3] a row is overwritten", () => {
     const [data, table] = [temporaryFolder(), new Table()];
     table.set("page", { format: "markdown", content: "Monday" });
     const before = await table.startPeer({ data, store: undefined });
-    await before.write("page", "Monday Tuesday", { format: "markdown" });
+    await before.write("page", "Monday Tuesday", { format: "markdown", overwrite: true });
     await before.close();
     const peer = await table.startPeer({ data });
     await peer.flush("page");

@@ -265,7 +265,7 @@ it("[VER2] a version is readable as Markdown, and is a base for writes, on anoth
   const [a, b] = await startLine(2, { authorize: byName, authors: true });
   await a.write("a", "# Title\n\nFirst.\n", { format: "markdown", principal: "ann" });
   const { id } = await a.saveVersion("a", { label: "draft" });
-  await a.write("a", "# Title\n\nFirst.\n\nTyped later.\n", { format: "markdown", principal: "ann" });
+  await a.write("a", "# Title\n\nFirst.\n\nTyped later.\n", { format: "markdown", principal: "ann", overwrite: true });
   await synced(a, b);
   const headers = { authorization: "Bearer bot" };
   const markdown = await (
