@@ -155,7 +155,7 @@ describe("wrong usage", () => {
     [
       "link alone",
       ["link"],
-      "link needs a subcommand: list, pause, resume, limit, forget\n  hint: See `yarrow link --help`",
+      "link needs a subcommand: list, pause, resume, limit, forget, skip-sync\n  hint: See `yarrow link --help`",
     ],
     ["quarantine of a folder", ["quarantine", "--data", "a"], "quarantine needs a subcommand: list, release\n"],
     [
