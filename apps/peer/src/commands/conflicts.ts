@@ -83,7 +83,7 @@ export function defineConflicts(command: Command, end: (code: ExitCode) => void)
 }
 
 const helpText: readonly Block[] = [
-  "With --json: list prints {conflicts[]}, each with id, name, kind, root, path, value, current, changes, text, by and at; restore prints {name, id, restored}; dismiss {name, id, dismissed}, or with --field {dismissed}. A list or a dismissal by field adds {unreadable[]} if the peer cannot read the conflicts of some documents. Exit code 1: there is no such conflict, it cannot be restored, or documents are unreadable.",
+  "With --json: list prints {conflicts[]}, each with id, name, kind, root, path, value, current, changes, text, by and at, and with word for one side of a joined word; restore prints {name, id, restored}; dismiss {name, id, dismissed}, or with --field {dismissed}. A list or a dismissal by field adds {unreadable[]} if the peer cannot read the conflicts of some documents. Exit code 1: there is no such conflict, it cannot be restored, or documents are unreadable.",
   examples(
     "yarrow conflicts --data ./a",
     "yarrow conflicts notes/today --data ./a",
@@ -118,17 +118,23 @@ function reportUnreadable(names: readonly string[] = []): ExitCode {
   return EXIT_CODES.failed;
 }
 
-function rowOf({ name, id, kind, by, at, root, path, text, changes }: Conflicts[number]): string[] {
-  const line = text.replaceAll(/\s+/g, " ").trim();
+function rowOf({ name, id, kind, by, at, root, path, text, changes, word }: Conflicts[number]): string[] {
+  const line = (word?.text ?? text).replaceAll(/\s+/g, " ").trim();
   const place = root === null ? "-" : [root, ...(path ?? [])].join("/");
-  return [name, id, kind, by ?? "-", at, place, shorten(line), describeChanges(changes)].map(printable);
+  const effect =
+    word === undefined || word.text === null ? describeChanges(changes) : describeChange(word.current, word.text);
+  return [name, id, kind, by ?? "-", at, place, shorten(line), effect].map(printable);
+}
+
+function describeChange(current: unknown, value: unknown): string {
+  const show = (one: unknown): string => (one === undefined ? "(none)" : shorten(JSON.stringify(one)));
+  return `${show(current)} -> ${show(value)}`;
 }
 
 function describeChanges(changes: Conflicts[number]["changes"] = []): string {
-  const show = (value: unknown): string => (value === undefined ? "(none)" : shorten(JSON.stringify(value)));
   const shown = changes
     .slice(0, CHANGES_SHOWN)
-    .map(({ path, value, current }) => `${path.join("/")}: ${show(current)} -> ${show(value)}`);
+    .map(({ path, value, current }) => `${path.join("/")}: ${describeChange(current, value)}`);
   if (changes.length > CHANGES_SHOWN) shown.push(`${changes.length - CHANGES_SHOWN} more with --json`);
   return shown.join("; ") || "-";
 }

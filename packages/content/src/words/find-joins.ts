@@ -13,6 +13,8 @@ export interface Join {
   readonly base: Reading;
   readonly sides: readonly [one: Reading, other: Reading];
   readonly merged: Reading;
+  /** The offsets of all characters that the sides have edited here, and of the words that those belong to. */
+  readonly stretch: readonly number[];
   /** The offset at which a side belongs when it replaces `merged`. */
   readonly at: number;
   /** Set if two longer additions meet in this word. Both must stay, so a choice only puts a space before this offset. */
@@ -95,7 +97,7 @@ function joinOf(text: MergedText, stretch: Stretch, disputed: readonly number[])
     return first !== undefined && stretch.offsets.some(isBefore) ? first : [];
   });
   const at = Math.max(merged.offsets[0] ?? disputed[0]!, ...afterAdditions);
-  return { base: text.read(BASE, disputed), sides: [one, other], merged, at };
+  return { base: text.read(BASE, disputed), sides: [one, other], merged, stretch: stretch.offsets, at };
 }
 
 function withoutCommonSpaces(readings: readonly Reading[]): Reading[] {

@@ -1,4 +1,5 @@
 /** Public types: conflicts. */
+import type { RunPosition } from "./authors.ts";
 import type { WriteOptions } from "./documents.ts";
 
 /** The conflict methods of a peer. Conflicts replicate, and stay until they are resolved or their document is erased. */
@@ -10,7 +11,8 @@ export interface ConflictMethods {
   conflicts(options?: ConflictsOptions): Promise<Conflict[] & { readonly unreadable?: readonly string[] }>;
   /**
    * Puts the hidden content back as a new edit, and closes the conflict on all peers. It replaces only what `current`
-   * or `changes` shows. Restoring both sides of a joined text or array, one after the other, joins them again.
+   * or `changes` shows. Restoring one side of a word closes its other sides. Restoring both sides of another joined value,
+   * one after the other, joins them again.
    *
    * Errors: YARROW_CONFLICT_NOT_FOUND, YARROW_CONFLICT_UNRESTORABLE (the conflict stays), and those of a write.
    */
@@ -66,7 +68,8 @@ export interface Conflict {
   readonly path: readonly (string | number)[] | null;
   /**
    * The hidden content as JSON. With `version`, it is a list of `{ root, path, value }`. After a move to another space, an
-   * entry without `value` is a removal, and a file that was left behind is `{ file }` with its id.
+   * entry without `value` is a removal, and a file that was left behind is `{ file }` with its id. With `word`, it is the
+   * text at `path` as restoring would leave it, or only the word if `current` is absent, or null if `word.text` is.
    */
   readonly value: unknown;
   /** The value at `path` now. Absent if there is none, if its JSON exceeds 16 KiB, or if the document was deleted. */
@@ -89,4 +92,24 @@ export interface Conflict {
   readonly at: Date;
   /** The id of the version that holds it, if the whole document was kept. */
   readonly version?: string;
+  /** Set if it is one side of a word that two sides have changed at once. */
+  readonly word?: ConflictWord;
+  /** Set if it only says that at least this many more words were joined than the document's limit allows to list. */
+  readonly unlisted?: number;
+}
+
+/** One side of a joined word, or of a passage that one side has rewritten. */
+export interface ConflictWord {
+  /** The same for all sides of the word, on every peer. Restoring or dismissing one of them closes all. */
+  readonly group: string;
+  /** The word as this side had it. Null if it is incomplete or the user may not see it, and then it cannot be restored. */
+  readonly text: string | null;
+  /** What the document shows between `from` and `to`. */
+  readonly current: string;
+  /** The start of `current`, for `Y.createRelativePositionFromJSON`. */
+  readonly from: RunPosition;
+  /** The end of `current`. */
+  readonly to: RunPosition;
+  /** The users who wrote the characters of `text` that are now deleted. Null stands for an unknown user. */
+  readonly quotes: readonly (string | null)[];
 }

@@ -101,7 +101,9 @@ export class ConflictWatch {
 /** Equal on all peers, and 0 for none. */
 function checksumOf(conflicts: readonly Conflict[]): number {
   if (conflicts.length === 0) return 0;
-  const lines = conflicts.map(({ id, text }) => `${id} ${text.length}`).sort();
+  const lines = conflicts
+    .map(({ id, text, word }) => `${id} ${word === undefined ? text.length : JSON.stringify(word.from)}`)
+    .sort();
   return createHash("sha256").update(lines.join("\n")).digest().readUInt32BE(0) || 1;
 }
 

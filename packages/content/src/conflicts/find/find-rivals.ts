@@ -12,7 +12,7 @@ import { findItem, itemsOf } from "../../model/items.ts";
 import type { IdRange, SharedType } from "../../model/items.ts";
 import { Ancestry, hasSeen } from "./ancestry.ts";
 import type { SeenClocks } from "./ancestry.ts";
-import { ONLINE_MS, areSimultaneous } from "./arrivals.ts";
+import { ONLINE_MS, REPLACEMENT_MS, areSimultaneous, mayShareAuthor } from "./arrivals.ts";
 import type { Arrival, Arrivals, Row } from "./arrivals.ts";
 import type { Twin } from "./find-twins.ts";
 import { twinsIn } from "./find-twins.ts";
@@ -39,8 +39,6 @@ interface Candidate extends Pick<Y.Item, "id" | "origin" | "rightOrigin"> {
   readonly arrival: Arrival;
 }
 
-/** In a text, a deletion and a later insertion of the same user count as one replacement within this time. */
-const REPLACEMENT_MS = 600_000;
 /** The log repeats known deletions as long as their Base64 is shorter than this; see `absorb` in the replica. */
 const UNTRIMMED_CHARACTERS_MAX = 300;
 /** A field that more elements have in common does not identify them. */
@@ -357,10 +355,6 @@ export function isPlainSequence(type: SharedType): boolean {
 function splitAtOrigins(transaction: Y.Transaction, candidates: readonly Candidate[]): void {
   for (const id of candidates.flatMap((one) => [one.origin ?? one.id, one.rightOrigin ?? one.id]))
     splitAt(transaction, idSetOf([{ id, length: 1 }]));
-}
-
-function mayShareAuthor({ segment: one }: Arrival, { segment: other }: Arrival): boolean {
-  return one.principal === other.principal && (one.source === "local") === (other.source === "local");
 }
 
 function identitiesIn({ content }: Y.Item): string[] {

@@ -18,7 +18,7 @@ import { revertFragments } from "./split-reverts.ts";
  * it. Insertions are left out if they touch a word or value whose deletion this log would lack.
  */
 export function removedObjectsIn(rows: readonly Row[], schema: string | undefined): RemovedObjects {
-  const replay = new Replay([], schema);
+  const replay = new Replay([], schema, () => false);
   const hidden = idSetOf(replay.applyAll(rows));
   const { doc, removed, arrivals } = replay;
   const isHidden = ({ id }: Y.Item): boolean => Y.isDeleted(hidden, id);

@@ -129,7 +129,7 @@ export function endOf(parent: SharedType): Position {
   return { parent, left: [...itemsOf(parent)].at(-1) ?? null };
 }
 
-function formatsAfter(parent: SharedType, left: Y.Item | null): Formats {
+export function formatsAfter(parent: SharedType, left: Y.Item | null): Formats {
   let formats: Formats = {};
   for (const item of left === null ? [] : itemsOf(parent)) {
     const { content, deleted } = item;

@@ -1,5 +1,6 @@
 /** Knows which documents have open conflicts, and reports each new one. It is a handler of the queue of names. */
 import { isDeepStrictEqual } from "node:util";
+import type { RunPosition } from "../../api/authors.ts";
 import type { Conflict } from "../../api/conflicts.ts";
 import { performance } from "../../base/time/performance.ts";
 import { isLedger, ledgerRecord } from "../../companions/conflict-ledger.ts";
@@ -19,16 +20,21 @@ export interface IndexParts {
 
 /** What the index remembers of a conflict. */
 export interface Summary extends Pick<Conflict, "id" | "by"> {
+  readonly unlisted: number | undefined;
   /** That of its text, which grows if its author writes more. */
   readonly length: number;
   /** The key of an overwritten value. */
   readonly field: string | number | undefined;
+  /** Where a joined word begins, which changes if its paragraph is moved. */
+  readonly word: RunPosition | undefined;
 }
 
 /** How long a record waits for its document to arrive. */
 const WAIT_MAX_MS = 600_000;
 /** The least time between two readings of a document that is edited while it has rivals. */
 const REREAD_MS = 2_000;
+/** How long a document is still read after its last joined word has gone. A user may have cut it, and will paste it. */
+const WORD_RETURN_MS = 600_000;
 
 export class ConflictIndex implements Handler {
   readonly takesBatches: boolean = true;
@@ -38,6 +44,8 @@ export class ConflictIndex implements Handler {
   readonly #open = new Map<string, readonly Summary[]>();
   /** For each document with rivals, when it was last read. */
   readonly #withRivals = new Map<string, number>();
+  /** For each document whose joined words are all gone, since when. */
+  readonly #wordsGone = new Map<string, number>();
   readonly #failed = new Set<string>();
   readonly #partial = new Set<string>();
   readonly #withLedger = new Set<string>();
@@ -134,7 +142,7 @@ export class ConflictIndex implements Handler {
     this.#withRivals.set(name, performance.now());
     const isOld = this.#old.delete(name);
     this.#foundHere.delete(name);
-    const { conflicts, hasRivals, isPartial, rejoined } = await this.#list(name).catch((error: unknown) => {
+    const { conflicts, hasRivals, hasWords, isPartial, rejoined } = await this.#list(name).catch((error: unknown) => {
       this.#failed.add(name);
       // Each such attempt fills the peer's memory.
       if ((error as { code?: unknown }).code === "YARROW_DOCUMENT_TOO_LARGE")
@@ -144,7 +152,11 @@ export class ConflictIndex implements Handler {
     this.#failed.delete(name);
     if (isPartial) this.#partial.add(name);
     else this.#partial.delete(name);
-    if (!hasRivals) this.#withRivals.delete(name);
+    const goneMs = this.#wordsGone.get(name) ?? performance.now();
+    const awaitsWord = hasWords && !hasRivals && performance.now() < goneMs + WORD_RETURN_MS;
+    if (awaitsWord) this.#wordsGone.set(name, goneMs);
+    else this.#wordsGone.delete(name);
+    if (!hasRivals && !awaitsWord) this.#withRivals.delete(name);
     const [before, after] = [this.of(name), conflicts.map(summaryOf)];
     this.#total += after.length - before.length;
     if (after.length === 0) this.#open.delete(name);
@@ -161,6 +173,7 @@ export class ConflictIndex implements Handler {
   }
 }
 
-function summaryOf({ id, by, kind, path, text }: Conflict): Summary {
-  return { id, by, length: text.length, field: kind === "overwritten" ? path?.at(-1) : undefined };
+function summaryOf({ id, by, kind, path, text, word, unlisted }: Conflict): Summary {
+  const field = kind === "overwritten" ? path?.at(-1) : undefined;
+  return { id, by, length: text.length, field, word: word?.from, unlisted };
 }

@@ -11,6 +11,11 @@ export const CONFLICT_BYTES_PER_BYTE = 32;
 /** The longest pause before the version of the losing side is replaced. It starts at a second, and doubles each time. */
 export const SURPLUS_PAUSE_MAX_MS = 3_600_000;
 
+/** The finding of a word that is gone is kept for at least this long. It may return, or a third side may need it. */
+export const GONE_WORDS_KEPT_MS = 86_400_000;
+/** The texts that one listing has as the `value` of joined words. Further ones have only the word. */
+export const WORD_VALUES_CHARACTERS_MAX = 1024 * 1024;
+
 /** The pause between a change and its examination, in which further changes gather. */
 export const SEARCH_DELAY_MS = 500;
 /** For this long after a link has come up, there is no such pause. */

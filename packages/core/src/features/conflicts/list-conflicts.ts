@@ -1,6 +1,6 @@
 /** Shows the open conflicts of a document as the API does, in the worker thread. */
 import { currentIn, decodeFinding, isOutdated, pathOf, rangesOf } from "@yarrow/content/conflicts";
-import { showRival, textOf, valueOf } from "@yarrow/content/conflicts";
+import { showRival, showWord, textOf, valueOf } from "@yarrow/content/conflicts";
 import type { RivalConflict } from "@yarrow/content/conflicts";
 import type { ArrivalSequence, Store } from "@yarrow/replica";
 import type { Conflict } from "../../api/conflicts.ts";
@@ -8,6 +8,7 @@ import { incarnationOf, readAlive } from "../../documents/reader.ts";
 import { fenceOf } from "../../companions/records.ts";
 import { scopeOf } from "../../companions/stored-version.ts";
 import { attributionsIn, readAttributions } from "../authors/authorship.ts";
+import { WORD_VALUES_CHARACTERS_MAX } from "./limits.ts";
 import { listChanges } from "./list-changes.ts";
 import { presentOf, readOpen, readRecorded } from "./open-conflicts.ts";
 
@@ -15,6 +16,8 @@ export interface Listed {
   readonly conflicts: Conflict[];
   /** Whether an edit of the document can open or close some. */
   readonly hasRivals: boolean;
+  /** Whether it has findings of words. One that is not listed can return, as when its paragraph is pasted again. */
+  readonly hasWords: boolean;
   /** Some may be missing, because a ledger is damaged, or the document from which rivals are read. */
   readonly isPartial: boolean;
   /** The ids of those that a user has caused by restoring. A listener that restores them again would never end. */
@@ -40,9 +43,11 @@ export function listOpen(
   const doc = open.some(({ isFormer }) => !isFormer) ? present() : undefined;
   const currentOf = doc && currentIn(doc);
   const allChanges = doc && listChanges(store, name, open, doc, schema);
-  const conflicts = open.map(({ id, kind, atMs, parts, version, rival, lateBy }): Conflict => {
+  let wordCharacters = 0;
+  const conflicts = open.map(({ id, kind, atMs, parts, version, rival, word, unlisted, lateBy }): Conflict => {
     const scopes = version === undefined ? holders.map(String) : [scopeOf(version)];
-    const authors = (rival === undefined ? parts : [rival]).map((part) => {
+    const side = rival ?? word;
+    const authors = (side === undefined ? parts : [side]).map((part) => {
       const recorded = rangesOf(part.authored).flatMap(({ id: { client, clock }, length }) =>
         scopes
           .flatMap((scope) => attributionsIn(attributions.get(client) ?? [], scope, fence))
@@ -54,6 +59,14 @@ export function listOpen(
     const [by = null, ...others] = new Set(given === undefined ? authors.flat() : [given]);
     const origin = { by: others.length === 0 ? by : null, at: new Date(atMs) };
     if (rival !== undefined) return { id, name, kind, ...withChanges(rival), ...origin };
+    if (word !== undefined) {
+      wordCharacters += word.place.line.text.length;
+      return { id, name, kind, ...showWord(word, wordCharacters <= WORD_VALUES_CHARACTERS_MAX), ...origin };
+    }
+    if (unlisted !== undefined) {
+      const text = `At least ${unlisted} more words were joined, which are not listed.`;
+      return { id, name, kind, root: null, path: null, value: null, text, unlisted, ...origin };
+    }
     const { file, removals = [] } = version?.late ?? {};
     if (file !== undefined)
       return { id, name, kind, root: null, path: null, value: { file: file.id }, text: file.filename, ...origin };
@@ -68,15 +81,21 @@ export function listOpen(
     return version === undefined ? conflict : { ...conflict, version: version.id };
   });
   const own = ledgers.filter(({ holder }) => holder >= incarnationOf(store, name));
-  const rivals = own.flatMap(({ findings }) => findings.map(decodeFinding)).filter((one) => one.rivals !== undefined);
+  const findings = own.flatMap((ledger) => ledger.findings.map(decodeFinding));
+  const rivals = findings.filter((one) => one.rivals !== undefined);
+  const hasWords = findings.some(({ join }) => join !== undefined);
   const rejoined = open.flatMap(({ id, rival }) => (rival?.isRejoined ? id : []));
-  const document = rivals.length === 0 ? undefined : readAlive(store, name);
+  const document = rivals.length === 0 && !hasWords ? undefined : readAlive(store, name);
   const lacksRivals = document !== undefined && (document.state === "incomplete" || present() === undefined);
   return {
     conflicts,
     rejoined,
+    hasWords,
     isPartial: lacksRivals || ledgers.some((ledger) => ledger.row.quarantined),
-    hasRivals: lacksRivals || rivals.some((one) => present() === undefined || !isOutdated(present()!, one)),
+    hasRivals:
+      lacksRivals ||
+      open.some(({ word }) => word !== undefined) ||
+      rivals.some((one) => present() === undefined || !isOutdated(present()!, one)),
   };
 }
 

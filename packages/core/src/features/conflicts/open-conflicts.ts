@@ -1,7 +1,7 @@
 /** Reads the open conflicts of a document from its ledgers and kept versions, in the worker thread. */
 import { assemble, decodeFinding, decodeIdSet, difference, encodeIdSet, openRivals } from "@yarrow/content/conflicts";
-import { idSetOf, idsOf, intersection, rangesOf, union } from "@yarrow/content/conflicts";
-import type { Finding, HiddenContent, IdSet, RivalConflict } from "@yarrow/content/conflicts";
+import { idSetOf, idsOf, intersection, openWords, overlaps, rangesOf, union } from "@yarrow/content/conflicts";
+import type { Finding, HiddenContent, IdSet, RivalConflict, WordConflict } from "@yarrow/content/conflicts";
 import { lastAlive } from "@yarrow/protocol";
 import type { Store } from "@yarrow/replica";
 import type * as Y from "yjs";
@@ -29,11 +29,14 @@ export interface OpenConflict {
   readonly id: string;
   readonly kind: Conflict["kind"];
   readonly atMs: number;
-  /** One, unless it has `version` or `rival`. */
+  /** One, unless it has `version`, `rival`, `word` or `unlisted`. */
   readonly parts: readonly HiddenContent[];
   readonly ids: IdSet;
   readonly version?: KeptVersion | undefined;
   readonly rival?: RivalConflict;
+  readonly word?: WordConflict;
+  /** It stands for at least this many joined words, which exceed the limits. */
+  readonly unlisted?: number;
   /** After a move: the user who has made all that forwarding `version` would bring along, or null. */
   readonly lateBy?: string | null | undefined;
   /** Whether it arose in a deleted document, and another has the name now. */
@@ -42,6 +45,9 @@ export interface OpenConflict {
 
 /** Stored versions that hold late typing may have only this label to say so, and no `conflict`. */
 const LATE_LABEL = "Edits in blocks that a write had moved or deleted";
+
+/** A document has one such conflict. It is listed after the words that were found with it. */
+const SURPLUS_ID = `c${"f".repeat(24)}`;
 
 const FORMER = { kind: "deleted", isFormer: true } as const;
 
@@ -84,9 +90,7 @@ export function readOpen(
     isOfFormer(store, name, holder, origins),
   )) {
     const findings = own.flatMap((ledger) => ledger.findings.map(decodeFinding));
-    const doc = !isFormer && findings.some(({ rivals }) => rivals !== undefined) ? present() : undefined;
-    for (const rival of doc === undefined ? [] : openRivals(doc, findings, resolved))
-      open.push({ id: rival.id, kind: "overwritten", atMs: rival.atMs, parts: [], ids: rival.ids, rival });
+    if (!isFormer) open.push(...visibleConflicts(findings, resolved, present));
     for (const part of assemble(findings, taken)) {
       const { id, place, atMs } = part;
       open.push({
@@ -99,7 +103,9 @@ export function readOpen(
       });
     }
   }
-  return open.sort((left, right) => left.atMs - right.atMs || (left.id < right.id ? -1 : 1));
+  // The sides of one word stay together.
+  const keyOf = ({ id, word }: OpenConflict): string => (word === undefined ? id : `c${word.group.slice(1)}${id}`);
+  return open.sort((left, right) => left.atMs - right.atMs || (keyOf(left) < keyOf(right) ? -1 : 1));
 }
 
 /** The writes that close whatever holds only these ids, and the given version. */
@@ -127,6 +133,11 @@ export function resolve(
   ];
 }
 
+/** The findings that stand for joined words beyond the limits. */
+export function openSurplus({ findings, resolved }: Pick<Recorded, "findings" | "resolved">): Finding[] {
+  return findings.filter(({ unlisted, pieces }) => unlisted !== undefined && !overlaps(idsOf(pieces), resolved));
+}
+
 export function markResolved(store: Store, name: string, ids: IdSet): StateWrite {
   const current = incarnationOf(store, name);
   return addTo(store, { name, incarnation: lastAlive(current) }, { resolved: [encodeResolved(ids)] });
@@ -145,6 +156,29 @@ export function encodeResolved(ids: IdSet): Uint8Array {
 export function presentOf(store: Store, name: string): () => Y.Doc | undefined {
   let doc: Y.Doc | undefined;
   return () => (doc ??= unlessDamaged(() => loadAlive(store, name)));
+}
+
+/** The conflicts about content that the document still shows. */
+function visibleConflicts(
+  findings: readonly Finding[],
+  resolved: IdSet,
+  present: () => Y.Doc | undefined,
+): OpenConflict[] {
+  const base = { kind: "overwritten", parts: [] } as const;
+  const surplus = openSurplus({ findings, resolved });
+  const doc =
+    surplus.length > 0 || findings.some(({ rivals, join }) => (rivals ?? join) !== undefined) ? present() : undefined;
+  if (doc === undefined) return [];
+  const words = openWords(doc, findings, resolved);
+  const rivals = openRivals(doc, findings, union(resolved, ...words.map(({ ids }) => ids)));
+  const open: OpenConflict[] = [
+    ...words.map((word) => ({ ...base, id: word.id, atMs: word.atMs, ids: word.ids, word })),
+    ...rivals.map((rival) => ({ ...base, id: rival.id, atMs: rival.atMs, ids: rival.ids, rival })),
+  ];
+  if (surplus.length === 0) return open;
+  const ids = idsOf(surplus.flatMap(({ pieces }) => pieces));
+  const atMs = Math.max(...surplus.map((one) => one.atMs));
+  return [...open, { ...base, id: SURPLUS_ID, atMs, ids, unlisted: Math.max(...surplus.map((one) => one.unlisted!)) }];
 }
 
 /** Whether `unseen` is all that the version was kept for. */

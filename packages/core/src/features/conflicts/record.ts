@@ -102,9 +102,26 @@ export function encodeWithin(
   findings: readonly Finding[],
 ): Uint8Array[] | undefined {
   if (findings.length === 0) return [];
-  const all = [...known.findings, ...findings];
-  const rivalries = new Set(all.flatMap(({ rivals, place: { id } }) => (rivals === undefined ? [] : id)));
-  if (assemble(all, known.resolved).length + 2 * rivalries.size > CONFLICTS_MAX) return undefined;
+  if (countOf([...known.findings, ...findings], known.resolved) > CONFLICTS_MAX) return undefined;
+  const entries = encodeFitting(store, place, known, findings);
+  return entries.length === findings.length ? entries : undefined;
+}
+
+/** The number of conflicts that the findings can be listed as. */
+export function countOf(findings: readonly Finding[], resolved: IdSet): number {
+  const joins = new Set(
+    findings.flatMap(({ rivals, join, place }) => ((rivals ?? join) === undefined ? [] : place.id)),
+  );
+  return assemble(findings, resolved).length + 2 * joins.size;
+}
+
+/** The first findings, as far as they stay within the limit on bytes. */
+export function encodeFitting(
+  store: Store,
+  place: NamedIncarnation,
+  known: Recorded,
+  findings: readonly Finding[],
+): Uint8Array[] {
   const sizeOf = (entries: readonly Uint8Array[]): number => entries.reduce((sum, { length }) => sum + length, 0);
   let documentBytes: number | undefined;
   let bytes = sizeOf(known.ledgers.flatMap((ledger) => ledger.findings));
@@ -115,7 +132,7 @@ export function encodeWithin(
     if (bytes <= CONFLICT_BYTES_FREE) continue;
     documentBytes ??= sizeOf(readEnded(store, store.readDocument(place.name)!, place.incarnation));
     if (bytes > Math.min(CONFLICT_BYTES_MAX, CONFLICT_BYTES_FREE + CONFLICT_BYTES_PER_BYTE * documentBytes))
-      return undefined;
+      return entries.slice(0, -1);
   }
   return entries;
 }

@@ -1,4 +1,4 @@
-/** Routes that list, restore and dismiss conflicts. A user without `history` can see and resolve only their own. */
+/** Routes that list, restore and dismiss conflicts. A user without `history` gets only their own, and joined words. */
 import { z } from "zod";
 import type { Conflict } from "../../api/conflicts.ts";
 import { DOCUMENTS_PAGE_MAX } from "../../base/limits.ts";
@@ -9,6 +9,17 @@ import type { Caller, RouteContext } from "../route.ts";
 
 /** Documents on a page, each of which may have a thousand conflicts. */
 const PAGE = 100;
+
+const position = z.object({ item: z.object({ client: z.number(), clock: z.number() }), assoc: z.number() });
+
+const word = z.object({
+  group: z.string().describe("The same for all sides of the word. Restoring or dismissing one closes all."),
+  text: z.string().nullable().describe("This side's word. Null if it is incomplete, or the caller may not see it."),
+  current: z.string().describe("What the document shows between `from` and `to`."),
+  from: position.describe("A Yjs relative position, for `Y.createRelativePositionFromJSON`."),
+  to: position,
+  quotes: list(z.string().nullable()).describe("The users who wrote the characters of `text` that are now deleted."),
+});
 
 const conflict = z.object({
   id: z.string().describe("The same on every peer."),
@@ -34,6 +45,8 @@ const conflict = z.object({
   by: z.string().nullable().describe("The user who wrote it, if known."),
   at: z.iso.datetime(),
   version: z.string().describe("The version that holds it, if the whole document was kept.").optional(),
+  word: word.describe("Set if it is one side of a word that two sides have changed at once.").optional(),
+  unlisted: z.number().describe("Set if it only says that at least this many more words were joined.").optional(),
 });
 
 const unreadable = list(z.string())
@@ -97,7 +110,7 @@ export const conflictRoutes = {
       const found = await find(context, id);
       if (found === undefined && !conflicts.isClosedRival(name, id, caller)) throw conflictNotFound(name, id);
       // The request is small, but it writes the content again.
-      context.countBytes(Buffer.byteLength(found?.text ?? ""));
+      context.countBytes(Buffer.byteLength(found?.word?.text ?? found?.text ?? ""));
       await conflicts.restore(name, id, { ...options, by, principal, signal }, caller);
       return { restored: true as const };
     },
@@ -140,8 +153,9 @@ export const conflictRoutes = {
     result: z.object({ dismissed: z.boolean().describe("False if there was no such conflict.") }),
     handle: async (context) => {
       const { peer, name, caller, query } = context;
-      const isHidden = caller.history === false && (await find(context, query.conflict)) === undefined;
-      return { dismissed: !isHidden && (await peer.dismissConflict(name, query.conflict)) };
+      const found = caller.history === false ? await find(context, query.conflict) : {};
+      const mayDismiss = found !== undefined && !("unlisted" in found);
+      return { dismissed: mayDismiss && (await peer.dismissConflict(name, query.conflict)) };
     },
   }),
 };

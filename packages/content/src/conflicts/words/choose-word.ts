@@ -1,0 +1,97 @@
+/** Restores one side of a joined word. */
+import * as Y from "yjs";
+import { recordUpdate } from "../../merge/derived-edit.ts";
+import { findItem, offsetId } from "../../model/items.ts";
+import type { SharedType } from "../../model/items.ts";
+import { canonicalJson } from "../../model/nodes.ts";
+import { between } from "../../words/side-edits.ts";
+import { splitWords } from "../../words/split-words.ts";
+import { unusedClient } from "../model/finding.ts";
+import { leaf } from "../model/trees.ts";
+import { Writer, formatsAfter } from "../restore/writer.ts";
+import type { Position, WriterOptions } from "../restore/writer.ts";
+import type { WordConflict } from "./open-words.ts";
+import type { SideRun } from "./stored-join.ts";
+
+/** Offsets count the visible characters of the line. */
+export interface WordEdit {
+  readonly removed: readonly number[];
+  readonly at: number;
+  readonly runs: readonly Pick<SideRun, "text" | "formats">[];
+}
+
+export function editOf({ join, place, side }: WordConflict): WordEdit {
+  const { line, start, at } = place;
+  if (join.seam !== undefined) return { removed: [], at: start + join.seam, runs: [{ text: " ", formats: {} }] };
+  // A side includes what its author has added inside it, which must not appear twice.
+  const own = side.runs.flatMap(({ id, text }) =>
+    between(0, text.length).flatMap((offset) => line.visibleOffsetOf(offsetId(Y.createID(...id), offset)) ?? []),
+  );
+  const isRemoved = new Set([...place.offsets, ...own]);
+  const removed = [...isRemoved].sort((left, right) => left - right);
+  const neighbour = (from: number, step: number): number => {
+    let offset = from;
+    while (isRemoved.has(offset)) offset += step;
+    return offset;
+  };
+  // What the other side has added stays, and must not run into the word.
+  const text = side.runs.map((run) => run.text).join("");
+  const [before = "", after = ""] = [line.text[neighbour(at - 1, -1)], line.text[neighbour(at, 1)]];
+  const space = (left: string, right: string, run: SideRun | undefined): WordEdit["runs"] =>
+    run !== undefined && runTogether(left, right) ? [{ text: " ", formats: run.formats }] : [];
+  return {
+    removed,
+    at,
+    runs: [
+      ...space(before, text[0] ?? "", side.runs[0]),
+      ...side.runs,
+      ...space(text.at(-1) ?? "", after, side.runs.at(-1)),
+    ],
+  };
+}
+
+/**
+ * Writes the whole side again. If its characters merely stayed, two sites that choose different sides would delete both.
+ * Now their choices are a join again. The word takes the formats of its place, unless `withFormats` and it has several.
+ */
+export function chooseWord(
+  conflict: WordConflict,
+  options: WriterOptions,
+  withFormats: boolean,
+): Uint8Array | undefined {
+  const { line } = conflict.place;
+  const edit = editOf(conflict);
+  const { removed, runs } = edit;
+  const removedIds = removed.map((offset) => line.idAt(offset));
+  const isMixed = withFormats && new Set(runs.map(({ formats }) => canonicalJson(formats))).size > 1;
+  return recordUpdate(line.type.doc!, (transaction) => {
+    const writer = new Writer(transaction, options);
+    const position = positionOf(conflict, edit, writer);
+    const formats = formatsAfter(position.parent, position.left);
+    const contents = isMixed ? runs : [{ text: runs.map(({ text }) => text).join(""), formats }];
+    const trees = contents
+      .filter(({ text }) => text !== "")
+      .map(({ text, formats: own }) => leaf([unusedClient(text), 0], { text, formats: own }));
+    writer.write(position, trees);
+    for (const id of removedIds) writer.isolate(id).delete(transaction);
+  });
+}
+
+/** Call it before any item is split, because the line then no longer fits. */
+function positionOf({ join, place: { line } }: WordConflict, { removed, at }: WordEdit, writer: Writer): Position {
+  const doc = line.type.doc!;
+  const isText = (offset: number): boolean =>
+    offset >= 0 && offset < line.text.length && findItem(doc, line.idAt(offset))!.content instanceof Y.ContentString;
+  const [after] = [...(removed.includes(at) ? [at] : []), at - 1].filter(isText);
+  if (after === undefined && isText(at)) {
+    const right = writer.isolate(line.idAt(at));
+    return { parent: right.parent as SharedType, left: right.left };
+  }
+  // A word that has vanished between things other than text has not moved, because nothing could have led to it.
+  const left = writer.isolate(after === undefined ? Y.createID(...join.start) : line.idAt(after));
+  return { parent: left.parent as SharedType, left };
+}
+
+function runTogether(left: string, right: string): boolean {
+  return left !== "" && splitWords(left + right).some(({ start, end }) => start === 0 && end > 1);
+}

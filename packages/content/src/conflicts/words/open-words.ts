@@ -1,0 +1,158 @@
+/** Puts the findings of joined words together, and shows each side as a conflict. */
+import { createHash } from "node:crypto";
+import * as Y from "yjs";
+import { CONFLICT_VALUE_CHARACTERS_MAX } from "../../limits.ts";
+import { idSetOf, union } from "../../model/id-sets.ts";
+import type { IdSet } from "../../model/id-sets.ts";
+import { findItem, offsetId } from "../../model/items.ts";
+import { between } from "../../words/side-edits.ts";
+import { idsOf } from "../model/finding.ts";
+import type { Finding } from "../model/finding.ts";
+import { placeOf, settledCharacters } from "../model/rivals.ts";
+import type { ShownRival } from "../model/rivals.ts";
+import { editOf } from "./choose-word.ts";
+import { keyOf, mergedIds, sideIds } from "./stored-join.ts";
+import type { SideRun, StoredJoin, StoredSide } from "./stored-join.ts";
+import { WordPlaces } from "./word-places.ts";
+import type { WordPlace } from "./word-places.ts";
+
+/** One side of a joined word. */
+export interface WordConflict {
+  readonly id: string;
+  readonly group: string;
+  readonly join: StoredJoin;
+  readonly place: WordPlace;
+  readonly side: StoredSide;
+  /** The ids under which its author is recorded. */
+  readonly authored: IdSet;
+  readonly users: readonly string[];
+  /** The writers of its characters that are deleted. Null stands for one who is unknown. */
+  readonly quotes: readonly (string | null)[];
+  /** Resolving these closes all sides, and the rivals that a search has found in the same word. */
+  readonly ids: IdSet;
+  readonly atMs: number;
+}
+
+/** The JSON of a Y.RelativePosition. */
+interface Position {
+  readonly item: { readonly client: number; readonly clock: number };
+  readonly assoc: number;
+}
+
+export interface ShownWord extends ShownRival {
+  readonly changes?: readonly Omit<ShownRival, "text">[];
+  readonly word: {
+    readonly group: string;
+    readonly text: string | null;
+    readonly current: string;
+    readonly from: Position;
+    readonly to: Position;
+    readonly quotes: readonly (string | null)[];
+  };
+}
+
+type JoinFinding = Finding & { readonly join: StoredJoin };
+
+export function openWords(doc: Y.Doc, findings: readonly Finding[], resolved: IdSet): WordConflict[] {
+  const open = findings.filter(
+    (one): one is JoinFinding => one.join !== undefined && !Y.isDeleted(resolved, Y.createID(...one.pieces[0]!.id)),
+  );
+  const places = new WordPlaces(doc);
+  const byName = Map.groupBy(open, ({ place }) => place.id);
+  const byCharacters = Map.groupBy(
+    open.filter(({ join }) => join.parts.length > 0),
+    ({ join }) => keyOf(mergedIds(join)),
+  );
+  const located = [...byName.keys()].sort().flatMap((name) => {
+    const all = byName.get(name)!;
+    const place = all.map(({ join }) => places.find(join)).find((found) => found !== undefined);
+    return place === undefined ? [] : { all, place };
+  });
+  return [...Map.groupBy(located, ({ all, place }) => JSON.stringify(rangeOf(place, all[0]!.join))).values()].flatMap(
+    (same) => {
+      // A third side has met the join of two others, whose sides then take the place of that join.
+      const related = new Set(same.flatMap(({ all }) => all));
+      const sides: StoredSide[] = [];
+      for (const { join } of related)
+        for (const side of join.sides) {
+          const earlier = byCharacters.get(keyOf(sideIds(side)))?.filter((one) => one.join !== join) ?? [];
+          if (earlier.length === 0) sides.push(side);
+          for (const one of earlier) related.add(one);
+        }
+      return conflictsOf([...related], sides, same[0]!.place);
+    },
+  );
+}
+
+/** Without `isWhole`, or if the line is long, `value` is only the side's word. */
+export function showWord(conflict: WordConflict, isWhole: boolean): ShownWord {
+  const { group, join, side, place, quotes } = conflict;
+  const { line, start, end } = place;
+  const text = side.isPartial ? null : side.runs.map((run) => run.text).join("");
+  const word = { group, text, current: line.text.slice(start, end), ...rangeOf(place, join), quotes };
+  const fits = isWhole && line.text.length <= CONFLICT_VALUE_CHARACTERS_MAX;
+  const value = text !== null && fits ? lineWith(conflict) : text;
+  const where = placeOf(line.type);
+  const shown = { ...where, value, text: value ?? "", word };
+  if (!fits) return shown;
+  const current = line.text;
+  const isRich = line.type instanceof Y.XmlText || line.type instanceof Y.XmlElement;
+  return { ...shown, current, ...(!isRich && value !== null && { changes: [{ ...where, value, current }] }) };
+}
+
+/** The first finding is one that is at `place`. */
+function conflictsOf(findings: readonly JoinFinding[], sides: readonly StoredSide[], place: WordPlace): WordConflict[] {
+  const {
+    join,
+    place: { id: name },
+  } = findings[0]!;
+  const group = `w${hashOf(name)}`;
+  const characters = union(...findings.map((one) => mergedIds(one.join)));
+  const ids = union(idsOf(findings.flatMap(({ pieces }) => pieces)), settledCharacters(characters));
+  const atMs = Math.min(...findings.map((one) => one.atMs));
+  const shown = mergedIds(join);
+  const isDeleted = ({ id, text }: SideRun): boolean =>
+    between(0, text.length)
+      .map((offset) => offsetId(Y.createID(...id), offset))
+      .some((one) => !Y.isDeleted(shown, one) && findItem(place.line.type.doc!, one)?.deleted !== false);
+  return [...Map.groupBy(sides, (side) => keyOf(sideIds(side)))].map(([key, copies]) => {
+    const side = copies.find(({ isPartial }) => !isPartial) ?? copies[0]!;
+    return {
+      id: `c${hashOf(`${name} ${key}`)}`,
+      group,
+      join,
+      place,
+      side,
+      authored: idSetOf(side.isDeletion ? [] : side.edits.map((id) => ({ id: Y.createID(...id), length: 1 }))),
+      users: [...new Set(copies.flatMap(({ users }) => users))],
+      quotes: [...new Set(side.runs.filter(isDeleted).map(({ user }) => user))],
+      ids,
+      atMs,
+    };
+  });
+}
+
+function lineWith(conflict: WordConflict): string {
+  const { removed, at, runs } = editOf(conflict);
+  const { text } = conflict.place.line;
+  const kept = (from: number, to: number): string => {
+    const gaps = removed.filter((offset) => from <= offset && offset < to);
+    return [from - 1, ...gaps].map((offset, index) => text.slice(offset + 1, gaps[index] ?? to)).join("");
+  };
+  return kept(0, at) + runs.map((run) => run.text).join("") + kept(at, text.length);
+}
+
+/** They stick to the word's first and last character. Those of a word that has vanished stick to a neighbour. */
+function rangeOf({ line, start, end }: WordPlace, join: StoredJoin): { from: Position; to: Position } {
+  const beside = ({ client, clock }: Y.ID, assoc: number): Position => ({ item: { client, clock }, assoc });
+  if (start < end) return { from: beside(line.idAt(start), 0), to: beside(line.idAt(end - 1), -1) };
+  const from =
+    start > 0
+      ? beside(line.idAt(start - 1), -1)
+      : beside(line.text === "" ? Y.createID(...join.start) : line.idAt(0), 0);
+  return { from, to: from };
+}
+
+function hashOf(text: string): string {
+  return createHash("sha256").update(text).digest("hex").slice(0, 24);
+}

@@ -1,0 +1,293 @@
+/** Joined words, from a replay to a restore, without a peer. */
+import { congruential } from "@yarrow/testing/random";
+import { seeds } from "@yarrow/testing/rounds";
+import { createHeadlessEditor } from "@lexical/headless";
+import { createBinding, syncLexicalUpdateToYjs, syncYjsChangesToLexical } from "@lexical/yjs";
+import { $createParagraphNode, $createTextNode, $getRoot } from "lexical";
+import { expect, it } from "vitest";
+import * as Y from "yjs";
+import { Replay, chooseWord, decodeFinding, difference, encodeFinding, idSetOf } from "../../src/conflicts.ts";
+import { joinFinding, openWords, showWord, withAuthors } from "../../src/conflicts.ts";
+import { docOf, edited } from "./sites.ts";
+
+const row = (update, principal, unseen?) => ({
+  arrivedMs: 0,
+  isLive: false,
+  segments: [{ update, principal, source: "local", unseen }],
+});
+
+/** The first user is connected, and each other one then arrives with a whole state. */
+function merge(base, edits, { hasHistory = true } = {}) {
+  const [own, ...late] = edits.map((edit, at) => edited(base, edit, 100 + at));
+  const log = [...base, ...own];
+  const replay = new Replay([]);
+  if (hasHistory) replay.applyAll([...base.map((one) => row(one, "old")), ...own.map((one) => row(one, "user 0"))]);
+  else replay.apply(row(Y.encodeStateAsUpdate(docOf(log)), ""));
+  for (const [at, updates] of late.entries()) {
+    const [ours, copy] = [Y.snapshot(replay.doc), docOf([...base, ...updates])];
+    const theirs = Y.snapshot(copy);
+    const lower = [...ours.sv].filter(([client]) => !theirs.sv.has(client)).map(([client]) => [client, 0] as const);
+    const unseen = Y.encodeSnapshot(Y.createSnapshot(difference(ours.ds, theirs.ds), new Map(lower)));
+    log.push(Y.encodeStateAsUpdate(copy, Y.encodeStateVector(replay.doc)));
+    replay.apply(row(log.at(-1), `user ${at + 1}`, unseen));
+  }
+  const findings = replay.joins.map((join) =>
+    decodeFinding(encodeFinding(joinFinding(withAuthors(join, replay.arrivals), 0))),
+  );
+  const open = (doc = docOf(log)) => openWords(doc, findings, idSetOf([]));
+  /** Returns the document after the side of this user was restored. */
+  const restore = (user, doc = docOf(log)) => {
+    const side = open(doc).find(({ users }) => users[0] === `user ${user}`);
+    const copy = docOf([Y.encodeStateAsUpdate(doc)]);
+    Y.applyUpdate(copy, chooseWord(side, { fence: new Set() }, true));
+    return copy;
+  };
+  return { log, open, restore };
+}
+
+const textOf = (doc) => doc.getText("text");
+const plain = (text) => edited([], (doc) => textOf(doc).insert(0, text), 1);
+const wordsOf = (conflicts) => conflicts.map((one) => showWord(one, true).word.text);
+
+/** Presses Backspace for each character that differs, and types the new ones. */
+const correct =
+  (old, fresh, find = textOf) =>
+  (doc) => {
+    const text = find(doc);
+    const shown = text
+      .toDelta()
+      .map(({ insert }) => (typeof insert === "string" ? insert : "\0"))
+      .join("");
+    let [start, tail] = [0, 0];
+    const most = Math.min(old.length, fresh.length);
+    while (start < most && old[start] === fresh[start]) start++;
+    while (tail < most - start && old.at(-1 - tail) === fresh.at(-1 - tail)) tail++;
+    const at = shown.indexOf(old) + start;
+    for (let left = old.length - start - tail; left > 0; left--) text.delete(at + left - 1, 1);
+    for (const [offset, character] of fresh
+      .slice(start, fresh.length - tail)
+      .split("")
+      .entries())
+      text.insert(at + offset, character);
+  };
+
+it.each([
+  ["Give 10 mg.", "Give 15 mg.", "Give 20 mg."],
+  ["Give 10 mg.", "Give 20 mg.", "Give 20 mg."],
+  ["Give 150 mg.", "Give 15 mg.", "Give 50 mg."],
+  ["Give 15 mg.", "Give 1 mg.", "Give 5 mg."],
+  ["15", "1", "5"],
+  ["A cat ran.", "A dog ran.", "A bird ran."],
+  ["Give  mg.", "Give 15 mg.", "Give 20 mg."],
+  ["Do give it.", "Do not give it.", "Do not give it."],
+  ["It is very good.", "It is good.", "It is vary good."],
+  [
+    "Hi. We will recieve the goods. Bye.",
+    "Hi. Delivery is on Friday at noon. Bye.",
+    "Hi. We will receive the goods. Bye.",
+  ],
+  ["服用十五毫克", "服用二十五毫克", "服用十八毫克"],
+  ["กินยาวันนี้", "กินข้าววันนี้", "กินนมวันนี้"],
+])("[CNF383] in %s, restoring gives %s or %s", (old, ...texts) => {
+  for (const sides of [texts, texts.toReversed()]) {
+    const { open, restore } = merge(
+      plain(old),
+      sides.map((text) => correct(old, text)),
+    );
+    expect(open().map((one) => showWord(one, true).value)).toEqual(sides);
+    expect([0, 1].map((user) => textOf(restore(user)).toString())).toEqual(sides);
+  }
+});
+
+it.each([
+  [
+    ["dose 15 daily\nCall Kim", "dose 20"],
+    ["dose 15 daily\nCall Kim", "dose 20 daily\nCall Kim"],
+  ],
+  [
+    ["dose 20", "dose 15 daily\nCall Kim"],
+    ["dose 20 daily\nCall Kim", "dose 15 daily\nCall Kim"],
+  ],
+  [
+    ["dose about 35", "dose 27"],
+    ["dose about 35", "dose about 27"],
+  ],
+  [
+    ["dose 27", "dose about 35"],
+    ["dose about 27", "dose about 35"],
+  ],
+  [["dose 10\nRoom 12", "dose 10\n3 pumps"], []],
+])("[CNF382] after %j, a restore keeps what the other side has only added", (texts, restored) => {
+  const { open, restore } = merge(
+    plain("dose 10"),
+    texts.map((text) => correct("dose 10", text)),
+  );
+  expect(open().map((_, user) => textOf(restore(user)).toString())).toEqual(restored);
+});
+
+it("[CNF382] restoring either side parts two additions that have joined two numbers", () => {
+  const { restore } = merge(plain("Log\n"), [correct("Log\n", "Log\nRoom 12"), correct("Log\n", "Log\n3 pumps")]);
+  expect([0, 1].map((user) => textOf(restore(user)).toString())).toEqual([
+    "Log\nRoom 12 3 pumps",
+    "Log\nRoom 12 3 pumps",
+  ]);
+});
+
+it("[CNF384] three sides of one word are listed, and the join of the first two is not", () => {
+  const { open, restore } = merge(
+    plain("Give 10 mg."),
+    ["15", "20", "37"].map((word) => correct("10", word)),
+  );
+  expect(wordsOf(open()).sort()).toEqual(["15", "20", "37"]);
+  expect(new Set(open().map(({ group }) => group)).size).toBe(1);
+  expect(textOf(restore(1)).toString()).toBe("Give 20 mg.");
+});
+
+it("[CNF383] a word keeps the formats of its place, and a passage its own, as in Quill", () => {
+  const delta = [
+    { insert: "Give " },
+    { insert: "10", attributes: { bold: true } },
+    { insert: " mg daily" },
+    { insert: { image: "x" } },
+    { insert: "\n", attributes: { header: 1 } },
+  ];
+  const base = edited([], (doc) => textOf(doc).applyDelta(delta), 1);
+  const word = merge(base, [correct("10", "15"), correct("10", "17")]);
+  expect(textOf(word.restore(1)).toDelta()).toEqual(delta.with(1, { insert: "17", attributes: { bold: true } }));
+  const passage = merge(base, [correct("Give 10 mg daily", "Stop"), correct("daily", "dayly")]);
+  expect(textOf(passage.restore(1)).toDelta()).toEqual(delta.with(2, { insert: " mg dayly" }));
+});
+
+it("[CNF383] Lexical shows a restored word", () => {
+  const withEditor = (doc, load, change) => {
+    const editor = createHeadlessEditor({ onError: expect.unreachable });
+    const provider = { awareness: { getLocalState: () => null, getStates: () => new Map() } };
+    const binding = createBinding(editor, provider, "page", doc, new Map([["page", doc]]));
+    editor.registerUpdateListener(
+      ({ prevEditorState, editorState, dirtyElements, dirtyLeaves, normalizedNodes, tags }) =>
+        syncLexicalUpdateToYjs(
+          binding,
+          provider,
+          prevEditorState,
+          editorState,
+          dirtyElements,
+          dirtyLeaves,
+          normalizedNodes,
+          tags,
+        ),
+    );
+    binding.root.getSharedType().observeDeep((events, { origin }) => {
+      if (origin !== binding) syncYjsChangesToLexical(binding, provider, events, false, () => {});
+    });
+    for (const update of load) Y.applyUpdate(doc, update);
+    editor.update(() => {}, { discrete: true });
+    editor.update(change, { discrete: true });
+    return editor.getEditorState().read(() => $getRoot().getTextContent());
+  };
+  const line = () =>
+    $createParagraphNode().append(
+      $createTextNode("Give "),
+      $createTextNode("10").toggleFormat("bold"),
+      $createTextNode(" mg."),
+    );
+  const base = edited([], (doc) => withEditor(doc, [], () => void $getRoot().append(line())), 1);
+  const typing = (word) => (doc) => {
+    const copy = Object.assign(new Y.Doc(), { clientID: doc.clientID + 10 });
+    withEditor(copy, base, () => void $getRoot().getAllTextNodes()[1].setTextContent(word));
+    Y.applyUpdate(doc, Y.encodeStateAsUpdate(copy));
+  };
+  const { restore } = merge(base, [typing("15"), typing("20")]);
+  const shown = [0, 1].map((user) => withEditor(new Y.Doc(), [Y.encodeStateAsUpdate(restore(user))], () => {}));
+  expect(shown).toEqual(["Give 15 mg.", "Give 20 mg."]);
+});
+
+it.each([
+  ["25", "26", 0],
+  ["25", "250", 0],
+  ["25", "-25", 0],
+  ["25", "2.5", 0],
+  ["25 mg", "25 ml", 2],
+  ["Give 25", "Never give about 25", 2],
+])("[CNF385] a change from %s to %s leaves %i conflicts", (old, fresh, count) => {
+  const { log, open } = merge(plain("Give 10 mg.\nGive 25 mg at night."), [correct("10", "15"), correct("10", "20")]);
+  expect(open(docOf([...log, ...edited(log, correct(old, fresh))]))).toHaveLength(count);
+});
+
+it.each([
+  ["10", "15", "20"],
+  ["15", "1", "5"],
+])("[CNF385] the sides of %s follow their paragraph", (old, ...words) => {
+  const paragraph = (text) => {
+    const element = new Y.XmlElement("paragraph");
+    element.insert(0, [new Y.XmlText(text)]);
+    return element;
+  };
+  const fragment = (doc) => doc.getXmlFragment("default");
+  const base = edited([], (doc) => fragment(doc).push([`Give ${old} mg now.`, "Room 25 is free."].map(paragraph)), 1);
+  const { log, open, restore } = merge(
+    base,
+    words.map((word) => correct(old, word, (doc) => fragment(doc).get(0).get(0))),
+  );
+  const moved = edited(log, (doc) => {
+    const text = fragment(doc).get(0).get(0).toString();
+    fragment(doc).delete(0);
+    fragment(doc).push([paragraph(text)]);
+  });
+  expect(open(docOf([...log, moved[0]]))).toEqual([]);
+  const after = open(docOf([...log, ...moved]));
+  expect(after.map(({ id }) => id)).toEqual(open().map(({ id }) => id));
+  const { path, word } = showWord(after[0], true);
+  const doc = docOf([...log, ...moved]);
+  const indexes = [word.from, word.to].map(
+    (json) => Y.createAbsolutePositionFromRelativePosition(Y.createRelativePositionFromJSON(json), doc).index,
+  );
+  expect([path, indexes]).toEqual([[1], [5, 5 + word.current.length]]);
+  expect(
+    fragment(restore(1, docOf([...log, ...moved])))
+      .get(1)
+      .get(0)
+      .toString(),
+  ).toBe(`Give ${words[1]} mg now.`);
+});
+
+it("[CNF386] after the history has expired, a side whose characters are unknown is listed without its word", () => {
+  const { open } = merge(plain("Give 10 mg."), [correct("10", "15"), correct("10", "20")], { hasHistory: false });
+  expect(wordsOf(open())).toEqual(["15", null]);
+});
+
+it("[CNF383] two sites that restore the same side write it once", () => {
+  const { log, restore } = merge(plain("Give 10 mg."), [correct("10", "15"), correct("10", "20")]);
+  expect(textOf(docOf([...log, ...[restore(0), restore(0)].map((doc) => Y.encodeStateAsUpdate(doc))])).toString()).toBe(
+    "Give 15 mg.",
+  );
+});
+
+it.each(seeds(200))("[CNF381] [CNF383] random corrections are listed exactly where they clash, seed %i", (seed) => {
+  const { below } = congruential(seed * 7919 + 1);
+  const alphabets = ["0123456789", "abcdefgh", "абвгд"];
+  const wordIn = (alphabet) => Array.from({ length: 2 + below(3) }, () => alphabet[below(alphabet.length)]).join("");
+  const old = Array.from({ length: 12 }, (_, at) => wordIn(alphabets[at % 3]));
+  const sides = [0, 1].map(() => old.map((word, at) => (below(3) === 0 ? wordIn(alphabets[at % 3]) : word)));
+  const edits = sides.map((words) => (doc) => {
+    for (const at of words.keys()) correct(`<${at}> ${old[at]} `, `<${at}> ${words[at]} `)(doc);
+  });
+  const { log, open } = merge(plain(old.map((word, at) => `<${at}> ${word} `).join("")), edits);
+  const read = (doc) =>
+    textOf(doc)
+      .toString()
+      .split(/<\d+> /)
+      .slice(1)
+      .map((word) => word.slice(0, -1));
+  const merged = read(docOf(log));
+  const isJoined = (at) => sides.every((words) => words[at] !== merged[at]);
+  expect(wordsOf(open()).sort()).toEqual(
+    [...old.keys()]
+      .filter(isJoined)
+      .flatMap((at) => sides.map((words) => words[at]))
+      .sort(),
+  );
+  const user = below(2);
+  for (let side; (side = open(docOf(log)).find(({ users }) => users[0] === `user ${user}`));)
+    log.push(chooseWord(side, { fence: new Set() }, true));
+  expect(read(docOf(log))).toEqual(merged.map((word, at) => (isJoined(at) ? sides[user][at] : word)));
+});

@@ -1,0 +1,70 @@
+/** Decides how joined words are stored, in the worker thread. They are visible, so none needs a version. */
+import { Replay, openWords, surplusFinding, withAuthors } from "@yarrow/content/conflicts";
+import { encodeFinding, idsOf, joinFinding, overlaps, union } from "@yarrow/content/conflicts";
+import type { Finding, IdSet } from "@yarrow/content/conflicts";
+import type { Store } from "@yarrow/replica";
+import type * as Y from "yjs";
+import type { NamedIncarnation } from "../../companions/records.ts";
+import { incarnationOf } from "../../documents/reader.ts";
+import type { StateWrite } from "../../documents/writer.ts";
+import { CONFLICTS_MAX, GONE_WORDS_KEPT_MS } from "./limits.ts";
+import { addTo, openSurplus, readRecorded, resolve } from "./open-conflicts.ts";
+import type { Recorded } from "./open-conflicts.ts";
+import { readWholeLog } from "./read-log.ts";
+import { countOf, encodeFitting } from "./record.ts";
+
+export interface FoundWords {
+  /** The present document. */
+  readonly doc: Y.Doc;
+  readonly words: readonly Finding[];
+  /** The other findings of the same search, which come first. */
+  readonly others: readonly Finding[];
+}
+
+/** Beyond the limits, one finding stands for the remaining words. Those of words that are long gone are removed. */
+export function recordWords(
+  store: Store,
+  place: NamedIncarnation,
+  known: Recorded,
+  { doc, words, others }: FoundWords,
+): StateWrite[] {
+  const taken = union(known.resolved, idsOfAll(known.findings));
+  const fresh = words.filter(({ pieces }) => !overlaps(idsOf(pieces), taken));
+  if (fresh.length === 0) return [];
+  const open = union(...openWords(doc, [...known.findings, ...fresh], known.resolved).map(({ ids }) => ids));
+  const isGone = ({ join, pieces }: Finding): boolean => join !== undefined && !overlaps(idsOf(pieces), open);
+  const count = countOf([...known.findings.filter((one) => !isGone(one)), ...others], known.resolved);
+  const space = Math.max(0, Math.floor((CONFLICTS_MAX - 1 - count) / 2));
+  const findings = encodeFitting(store, place, known, [...others, ...fresh.slice(0, space)]).slice(others.length);
+  const surplus = fresh.slice(findings.length);
+  if (surplus.length > 0 && openSurplus(known).length === 0) findings.push(encodeFinding(surplusFinding(surplus)));
+  const expired = known.findings.filter((one) => isGone(one) && one.atMs < Date.now() - GONE_WORDS_KEPT_MS);
+  return [
+    ...(findings.length === 0 ? [] : [addTo(store, place, { findings })]),
+    ...(expired.length === 0 ? [] : resolve(store, place.name, idsOfAll(expired))),
+  ];
+}
+
+/** A link does not say who made the edits of an outage, so each site adds its own users to the words that others have found. */
+export function prepareWordAuthors(store: Store, name: string, schema: string | undefined): StateWrite[] {
+  const place = { name, incarnation: incarnationOf(store, name) };
+  const rows = readWholeLog(store, place);
+  if (rows.every(({ segments }) => segments.every(({ principal }) => principal === ""))) return [];
+  const replay = new Replay([], schema, () => false);
+  replay.applyAll(rows);
+  const known = readRecorded(store, name);
+  const words = openWords(replay.doc, known.findings, known.resolved).filter(({ users }) => users.length === 0);
+  const unnamed = new Set(words.map(({ side }) => side));
+  const named = known.findings.flatMap(({ join, atMs }) => {
+    const completed =
+      join?.sides.some((side) => unnamed.has(side)) === true ? withAuthors(join, replay.arrivals) : undefined;
+    const addsUser = completed?.sides.some(({ users }, at) => users.length > 0 && unnamed.has(join!.sides[at]!));
+    return addsUser === true ? joinFinding(completed!, atMs) : [];
+  });
+  const findings = encodeFitting(store, place, known, named);
+  return findings.length === 0 ? [] : [addTo(store, place, { findings })];
+}
+
+function idsOfAll(findings: readonly Finding[]): IdSet {
+  return idsOf(findings.flatMap(({ pieces }) => pieces));
+}
