@@ -11,18 +11,20 @@
  * 3. A connected editor's update costs nothing here.
  */
 import type { DocumentDifference } from "@yarrow/protocol";
-import { BROADCAST_STATE_BYTES_MAX } from "@yarrow/protocol";
+import { BROADCAST_STATE_BYTES_MAX, YarrowError } from "@yarrow/protocol";
+import type { DeleteSet } from "../document/encoding/delete-set.ts";
 import type { Ranges } from "../document/encoding/ranges.ts";
 import type { ScannedUpdate } from "../document/encoding/scan-update.ts";
 import { sharedClocks } from "../document/encoding/shared-decoding.ts";
 import { absorbedByEmpty } from "../document/lattice/absorb.ts";
-import { decodeContribution } from "../document/lattice/contribution.ts";
+import { decodeContribution, encodeClocksAndDeletes } from "../document/lattice/contribution.ts";
 import type { ClocksAndDeletes } from "../document/lattice/contribution.ts";
 import type { Lattice } from "../document/lattice/lattice.ts";
+import { isReservedName } from "../document/names/reserved-names.ts";
 import type { Basis, LinkId } from "../event.ts";
 
 /** What a sender had besides its update. It is asked for only if that update is new, and after it was absorbed. */
-export type SenderHad = () => ClocksAndDeletes;
+export type SenderHad = (update: ScannedUpdate) => ClocksAndDeletes;
 
 /** The links for which a document remembers that it has sent its summary. */
 const TOLD_LINKS_MAX = 16;
@@ -69,7 +71,7 @@ export class LateUpdates {
     }
   }
 
-  /** Call it when the incarnation ends. */
+  /** Call it if the next differences will not be relative to those states. */
   forgetTold(): void {
     this.#told = undefined;
   }
@@ -79,10 +81,17 @@ export function stateOf({ stateVector, deletes }: Lattice): ClocksAndDeletes {
   return { clocks: stateVector, deletes };
 }
 
-/** Invariant 2. Undefined if the state is too large. */
-export function stateToBroadcast(lattice: Lattice): Uint8Array | undefined {
+/** Invariant 2. It leaves out the deletions that the broadcast update has `listed`. Undefined if it is too large. */
+export function stateToBroadcast(
+  { name, lattice }: { readonly name: string; readonly lattice: Lattice },
+  listed: DeleteSet = NOTHING.deletes,
+): Uint8Array | undefined {
+  if (isReservedName(name)) return undefined;
   if (lattice.byteSize > MEMORY_PER_ENCODED_BYTE * BROADCAST_STATE_BYTES_MAX) return undefined;
-  const state = lattice.encode();
+  const unlisted = [...lattice.deletes].filter(
+    ([client, ranges]) => listed.get(client)?.equals(ranges.view()) !== true,
+  );
+  const state = encodeClocksAndDeletes(lattice.stateVector, new Map(unlisted));
   return state.length > BROADCAST_STATE_BYTES_MAX ? undefined : state;
 }
 
@@ -90,12 +99,24 @@ export function stateToBroadcast(lattice: Lattice): Uint8Array | undefined {
 export function hadForWrite(basis: Basis, update: ScannedUpdate, lattice: Lattice): SenderHad | undefined {
   switch (basis.kind) {
     case "state":
-      return () => decodeContribution(basis.state);
+      return hadForState(basis.state, lattice);
     case "latest":
       return () => stateOf(lattice);
     case "import":
-      return isWhole(update, lattice) ? HAD_NOTHING : undefined;
+      return lattice.clients === 0 || absorbedByEmpty(update).isWhole ? HAD_NOTHING : undefined;
   }
+}
+
+/** For an update that comes with its sender's encoded state. A malformed one does not make the update unusable. */
+export function hadForState(state: Uint8Array, lattice: Lattice): SenderHad {
+  return () => {
+    try {
+      return decodeContribution(state);
+    } catch (error) {
+      if (error instanceof YarrowError) return stateOf(lattice);
+      throw error;
+    }
+  };
 }
 
 /** For the state that a tab sends after it has attached with this state vector. It lists all its deletions. */
@@ -109,12 +130,11 @@ export function hadForTab(stateVector: Uint8Array): SenderHad {
  */
 export function hadForDifference(
   { summary }: DocumentDifference,
-  update: ScannedUpdate,
   told: ReturnType<LateUpdates["takeTold"]>,
   lattice: Lattice,
 ): SenderHad {
-  if (summary === undefined && told === undefined && isWhole(update, lattice)) return HAD_NOTHING;
-  return () => {
+  return (update) => {
+    if (summary === undefined && told === undefined && absorbedByEmpty(update).isWhole) return NOTHING;
     const ours = told instanceof Uint8Array ? decodeContribution(told) : stateOf(lattice);
     if (summary === undefined) return ours;
     const listed = new Set(update.deletes.map(({ client }) => client));
@@ -127,9 +147,4 @@ export function hadForDifference(
     }
     return { clocks, deletes };
   };
-}
-
-/** Whether an update is a whole document. Any update counts as that for an empty one, with which nothing is concurrent. */
-function isWhole(update: ScannedUpdate, lattice: Lattice): boolean {
-  return lattice.clients === 0 || absorbedByEmpty(update).isWhole;
 }

@@ -41,7 +41,10 @@ export class Transfer {
   add(name: string, now: number): boolean {
     const { isolation, catalog } = this.#parts;
     return isolation.guard(name, now, () => {
-      const noted = noteState(catalog.entry(name, now));
+      const entry = catalog.entry(name, now);
+      // The replies are relative to the noted state.
+      entry.late.forgetTold();
+      const noted = noteState(entry);
       this.#noted.set(name, noted);
       this.#bytes += summaryBytes(noted.summary);
     });

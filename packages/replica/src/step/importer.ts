@@ -103,7 +103,8 @@ export class Importer {
     // Like a difference from another peer, it may repeat the whole document and contain text that is already deleted.
     const offered = content && catalog.offer(staged, content.scanned, "", "repair", "keep", { had: HAD_NOTHING });
     if (offered !== undefined && offered.outcome !== "known") {
-      staged.publish.push({ principal: "", update: event.update, state: stateToBroadcast(entry.lattice) });
+      const state = stateToBroadcast(entry, contribution.deletes);
+      staged.publish.push({ principal: "", update: event.update, state });
       changed = true;
     }
     if (changed) staged.imported = staged.announce = true;

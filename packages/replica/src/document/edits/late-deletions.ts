@@ -7,8 +7,11 @@ import type { Lattice } from "../lattice/lattice.ts";
  * written before its text, so a deletion in a removed block looks like that. Call it before `absorb`.
  */
 export function lateDeletionsIn(state: ScannedUpdate, lattice: Lattice): Uint8Array | undefined {
-  const continuesDeletion = ({ client, ranges }: ScannedUpdate["deletes"][number]): boolean =>
-    ranges.some((start, at) => at % 2 === 0 && lattice.deletes.get(client)?.contains(start - 1, start + 1) === true);
+  const continuesDeletion = ({ client, ranges }: ScannedUpdate["deletes"][number]): boolean => {
+    const known = lattice.deletes.get(client);
+    if (known === undefined || known.equals(ranges)) return false;
+    return ranges.some((start, at) => at % 2 === 0 && known.contains(start - 1, start + 1));
+  };
   if (!state.deletes.some(continuesDeletion)) return undefined;
   // The leading zero is the number of clients with structs.
   const update = new Uint8Array(1 + state.bytes.length - state.deleteSetOffset);

@@ -64,6 +64,13 @@ export class Ranges {
     return index < this.flat.length && (this.flat[index] as number) <= clock ? (this.flat[index + 1] as number) : clock;
   }
 
+  equals(other: FlatRanges): boolean {
+    const { flat } = this;
+    if (flat.length !== other.length) return false;
+    for (let index = 0; index < flat.length; index++) if (flat[index] !== other[index]) return false;
+    return true;
+  }
+
   containsAll(other: Ranges): boolean {
     const { flat } = other;
     for (let index = 0; index < flat.length; index += 2) {
