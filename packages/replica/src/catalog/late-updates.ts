@@ -10,12 +10,14 @@
  *    what that peer lacked, so it does not matter where several late updates first meet.
  * 3. A connected editor's update costs nothing here.
  */
-import type { DocumentDifference } from "@yarrow/protocol";
+import type { BroadcastSegment, DocumentDifference } from "@yarrow/protocol";
 import { BROADCAST_STATE_BYTES_MAX, YarrowError } from "@yarrow/protocol";
 import type { DeleteSet } from "../document/encoding/delete-set.ts";
 import type { Ranges } from "../document/encoding/ranges.ts";
+import { scanUpdate } from "../document/encoding/scan-update.ts";
 import type { ScannedUpdate } from "../document/encoding/scan-update.ts";
 import { sharedClocks } from "../document/encoding/shared-decoding.ts";
+import { MERGED_LIMITS } from "../document/encoding/update-limits.ts";
 import { absorbedByEmpty } from "../document/lattice/absorb.ts";
 import { decodeContribution, encodeClocksAndDeletes } from "../document/lattice/contribution.ts";
 import type { ClocksAndDeletes } from "../document/lattice/contribution.ts";
@@ -109,14 +111,21 @@ export function hadForWrite(basis: Basis, update: ScannedUpdate, lattice: Lattic
 
 /** For an update that comes with its sender's encoded state. A malformed one does not make the update unusable. */
 export function hadForState(state: Uint8Array, lattice: Lattice): SenderHad {
-  return () => {
-    try {
-      return decodeContribution(state);
-    } catch (error) {
-      if (error instanceof YarrowError) return stateOf(lattice);
-      throw error;
-    }
-  };
+  return () => unlessMalformed(() => decodeContribution(state)) ?? stateOf(lattice);
+}
+
+/**
+ * Whether the origin of a late update had content that neither the update nor this replica has. The update can list the
+ * deletions of a third site without its insertions, and would then leave words here that nobody wrote.
+ */
+export function isPartOfState({ update, state }: BroadcastSegment, { stateVector }: Lattice): boolean {
+  if (state === undefined) return false;
+  const isPart = unlessMalformed(() => {
+    const brought = new Map(scanUpdate(update, MERGED_LIMITS).sections.map(({ client, end }) => [client, end]));
+    const reached = (client: number): number => Math.max(stateVector.get(client) ?? 0, brought.get(client) ?? 0);
+    return [...decodeContribution(state).clocks].some(([client, clock]) => clock > reached(client));
+  });
+  return isPart === true;
 }
 
 /** For the state that a tab sends after it has attached with this state vector. It lists all its deletions. */
@@ -147,4 +156,13 @@ export function hadForDifference(
     }
     return { clocks, deletes };
   };
+}
+
+function unlessMalformed<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof YarrowError) return undefined;
+    throw error;
+  }
 }

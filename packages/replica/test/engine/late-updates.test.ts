@@ -237,8 +237,9 @@ describe("links", () => {
       cluster.until(() => cluster.equal, 60_000);
       const pairs = letters.flatMap((one, at) => letters.slice(at + 1).map((other) => (one + other).toUpperCase()));
       expect(pairsIn(cluster)).toEqual(pairs);
-      // Each side is a text that some peer has really shown.
-      for (const { theirs } of peers.flatMap(meetingsAt)) expect(theirs.toLowerCase()).toBe(TEXT);
+      // No peer gets the deletion of a letter without its replacement.
+      for (const { ours, theirs } of peers.flatMap(meetingsAt))
+        expect([ours.toLowerCase(), theirs.toLowerCase()]).toEqual([TEXT, TEXT]);
     },
   );
 
