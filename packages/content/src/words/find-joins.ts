@@ -42,30 +42,75 @@ function joinIn(text: MergedText, stretch: Stretch): Join | undefined {
   const isAdded = (offset: number): boolean => edits.some(({ added }) => added.has(offset));
   const changesOldWord = ({ offsets }: Reading): boolean =>
     offsets.some((offset) => !inAddedWords.has(offset) && !isAdded(offset));
-  if (unwritten.some(changesOldWord) || haveRivals(edits))
+  const disputed = stretch.offsets.filter((offset) => !isAdded(offset));
+  if (repeatEachOther(edits) && !edits.some(hasLostWords))
     return joinOf(
       text,
       stretch,
-      stretch.offsets.filter((offset) => !isAdded(offset)),
+      edits.some(({ replacements }) => replacements.length > 0) ? stretch.offsets : stretch.offsets.filter(isAdded),
     );
+  if (unwritten.some(changesOldWord) || haveRivals(edits, merged))
+    return withShifted(text, joinOf(text, stretch, disputed), edits);
   const [ones, others] = [edits[0].addedWords, edits[1].addedWords];
-  if (ones.length > 0 && areEqual(ones, others)) return joinOf(text, stretch, stretch.offsets.filter(isAdded));
   return unwritten.map((word) => seamIn(text, stretch, word, [ones, others])).find((join) => join !== undefined);
 }
 
+function repeatEachOther(edits: Both<SideEdits>): boolean {
+  const [ones, others] = edits.map(({ addedWords, replacements }) =>
+    [...addedWords, ...replacements.flatMap(({ shifted }) => shifted)].sort(
+      (left, right) => startOf([left]) - startOf([right]),
+    ),
+  );
+  return ones!.length > 0 && areEqual(ones!, others!);
+}
+
+function hasLostWords({ replacements }: SideEdits): boolean {
+  return replacements.some((one) => lostIn(one).length > 0);
+}
+
+/** By text, because an editor may rewrite characters of a word that its user has left alone. */
+function lostIn({ old, fresh }: Replacement): string[] {
+  const left = fresh.map(({ text }) => text);
+  const lost: string[] = [];
+  for (const { text } of old) {
+    if (left.includes(text)) left.splice(left.indexOf(text), 1);
+    else lost.push(text);
+  }
+  return lost;
+}
+
 /** Whether both have replaced one old word, or one has replaced it in the middle of a passage that the other has removed. */
-function haveRivals([one, other]: Both<SideEdits>): boolean {
+function haveRivals([one, other]: Both<SideEdits>, merged: readonly Reading[]): boolean {
   const isInside = (inner: Replacement, outer: Replacement): boolean =>
     inner.fresh.length > 0 && startOf(outer.old) < startOf(inner.old) && endOf(inner.old) < endOf(outer.old);
+  // A word that one side has written again stands beside the other side's replacement.
+  const contests = (own: Replacement, rival: Replacement): boolean =>
+    lostIn(own).some(
+      (word) => lostIn(rival).includes(word) || rival.fresh.some((kept) => kept.text === word && merged.includes(kept)),
+    );
   return one.replacements.some((left) =>
     other.replacements.some((right) => {
-      const overlap = startOf(left.old) < endOf(right.old) && startOf(right.old) < endOf(left.old);
+      if (startOf(left.old) >= endOf(right.old) || startOf(right.old) >= endOf(left.old)) return false;
       const isOneChange =
         left.fresh.length === right.fresh.length && left.fresh.every((word, at) => word === right.fresh[at]);
       const haveBoth = left.fresh.length > 0 && right.fresh.length > 0 && !isOneChange;
-      return overlap && (haveBoth || isInside(left, right) || isInside(right, left));
+      return (
+        (haveBoth || isInside(left, right) || isInside(right, left)) && (contests(left, right) || contests(right, left))
+      );
     }),
   );
+}
+
+/** A shifted addition shares characters with the disputed word, so it cannot stay. The other side includes it instead. */
+function withShifted(text: MergedText, join: Join, edits: Both<SideEdits>): Join {
+  const sideOf = (at: 0 | 1): Reading => {
+    const own = join.sides[at];
+    const first = edits[1 - at]!.replacements.find(({ shifted }) => shifted.length > 0);
+    if (first === undefined || startOf(first.old) !== startOf([join.base])) return own;
+    const added = text.read(SIDES[1 - at]!, between(startOf(first.shifted), startOf(first.fresh.slice(-1))));
+    return { text: added.text + own.text, offsets: [...added.offsets, ...own.offsets] };
+  };
+  return { ...join, sides: [sideOf(0), sideOf(1)] };
 }
 
 /** `word` is where the additions of both sides touch. */

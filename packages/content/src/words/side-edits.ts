@@ -11,6 +11,11 @@ import type { MergedText, Reading, Stretch } from "./stretches.ts";
 export interface Replacement {
   readonly old: readonly Reading[];
   readonly fresh: readonly Reading[];
+  /**
+   * The first words of `fresh`, if they are really an addition. Editors compare texts from the left, so they write "big "
+   * before "box" as "ig b" after its "b".
+   */
+  readonly shifted: readonly Reading[];
 }
 
 export interface SideEdits {
@@ -27,9 +32,13 @@ export function editsOf(text: MergedText, stretch: Stretch, side: number): SideE
   const inBase = new Set(base);
   const kept = new Set(own.filter((word) => inBase.has(word)));
   const [olds, news] = [splitAt(base, kept), splitAt(own, kept)];
-  const replacements = olds.flatMap((old, at) =>
-    old.length === 0 ? [] : { old, fresh: replacing(text, side, old, news[at]!) },
-  );
+  const replacements = olds.flatMap((old, at) => {
+    if (old.length === 0) return [];
+    const fresh = replacing(text, side, old, news[at]!);
+    const isShifted =
+      old.length === 1 && fresh.length > 1 && fresh.at(-1)!.text.startsWith(text.read(BASE, fresh[0]!.offsets).text);
+    return { old, fresh, shifted: isShifted ? fresh.slice(0, -1) : [] };
+  });
   const replaced = new Set(replacements.flatMap(({ fresh }) => fresh));
   const inserted = stretch.offsets.filter((offset) => text.shows(side, offset) && !text.shows(BASE, offset));
   const hasDeleted = stretch.offsets.some((offset) => text.shows(BASE, offset) && !text.shows(side, offset));

@@ -143,6 +143,20 @@ it("[CNF384] three sides of one word are listed, and the join of the first two i
   expect(textOf(restore(1)).toString()).toBe("Give 20 mg.");
 });
 
+it("[CNF384] two sides that a third has removed with their neighbours are still listed apart", () => {
+  const edits = [correct("10", "15"), correct("10", "20"), correct("Give 10 mg now", "Stop")];
+  expect(wordsOf(merge(plain("Give 10 mg now."), edits).open()).sort()).toEqual([
+    "Give 15 mg now",
+    "Give 20 mg now",
+    "Stop",
+  ]);
+});
+
+it("[CNF384] a join stays listed if a third side adds a word inside it", () => {
+  const edits = [correct("32 ab", "ab"), correct("32", "15"), correct(" ab", " new ab")];
+  expect(wordsOf(merge(plain("Say 32 ab."), edits).open()).sort()).toEqual(["15 ab", "32 new ab", "ab"]);
+});
+
 it("[CNF383] a word keeps the formats of its place, and a passage its own, as in Quill", () => {
   const delta = [
     { insert: "Give " },

@@ -68,7 +68,7 @@ export function chooseWord(
     const writer = new Writer(transaction, options);
     const position = positionOf(conflict, edit, writer);
     const formats = formatsAfter(position.parent, position.left);
-    const contents = isMixed ? runs : [{ text: runs.map(({ text }) => text).join(""), formats }];
+    const contents = isMixed ? joinRuns(runs) : [{ text: runs.map(({ text }) => text).join(""), formats }];
     const trees = contents
       .filter(({ text }) => text !== "")
       .map(({ text, formats: own }) => leaf([unusedClient(text), 0], { text, formats: own }));
@@ -90,6 +90,16 @@ function positionOf({ join, place: { line } }: WordConflict, { removed, at }: Wo
   // A word that has vanished between things other than text has not moved, because nothing could have led to it.
   const left = writer.isolate(after === undefined ? Y.createID(...join.start) : line.idAt(after));
   return { parent: left.parent as SharedType, left };
+}
+
+/** A run may end inside a surrogate pair. */
+function joinRuns(runs: WordEdit["runs"]): WordEdit["runs"] {
+  const joined: WordEdit["runs"][number][] = [];
+  for (const { text, formats } of runs) {
+    const continues = joined.length > 0 && canonicalJson(joined.at(-1)!.formats) === canonicalJson(formats);
+    joined.push({ text: (continues ? joined.pop()!.text : "") + text, formats });
+  }
+  return joined;
 }
 
 function runTogether(left: string, right: string): boolean {

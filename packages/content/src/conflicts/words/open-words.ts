@@ -11,8 +11,10 @@ import type { Finding } from "../model/finding.ts";
 import { placeOf, settledCharacters } from "../model/rivals.ts";
 import type { ShownRival } from "../model/rivals.ts";
 import { editOf } from "./choose-word.ts";
+import { EarlierJoins } from "./earlier-joins.ts";
+import type { Sides } from "./earlier-joins.ts";
 import { keyOf, mergedIds, sideIds } from "./stored-join.ts";
-import type { SideRun, StoredJoin, StoredSide } from "./stored-join.ts";
+import type { JoinFinding, SideRun, StoredJoin, StoredSide } from "./stored-join.ts";
 import { WordPlaces } from "./word-places.ts";
 import type { WordPlace } from "./word-places.ts";
 
@@ -51,36 +53,21 @@ export interface ShownWord extends ShownRival {
   };
 }
 
-type JoinFinding = Finding & { readonly join: StoredJoin };
-
 export function openWords(doc: Y.Doc, findings: readonly Finding[], resolved: IdSet): WordConflict[] {
   const open = findings.filter(
     (one): one is JoinFinding => one.join !== undefined && !Y.isDeleted(resolved, Y.createID(...one.pieces[0]!.id)),
   );
   const places = new WordPlaces(doc);
   const byName = Map.groupBy(open, ({ place }) => place.id);
-  const byCharacters = Map.groupBy(
-    open.filter(({ join }) => join.parts.length > 0),
-    ({ join }) => keyOf(mergedIds(join)),
-  );
   const located = [...byName.keys()].sort().flatMap((name) => {
     const all = byName.get(name)!;
     const place = all.map(({ join }) => places.find(join)).find((found) => found !== undefined);
     return place === undefined ? [] : { all, place };
   });
-  return [...Map.groupBy(located, ({ all, place }) => JSON.stringify(rangeOf(place, all[0]!.join))).values()].flatMap(
-    (same) => {
-      // A third side has met the join of two others, whose sides then take the place of that join.
-      const related = new Set(same.flatMap(({ all }) => all));
-      const sides: StoredSide[] = [];
-      for (const { join } of related)
-        for (const side of join.sides) {
-          const earlier = byCharacters.get(keyOf(sideIds(side)))?.filter((one) => one.join !== join) ?? [];
-          if (earlier.length === 0) sides.push(side);
-          for (const one of earlier) related.add(one);
-        }
-      return conflictsOf([...related], sides, same[0]!.place);
-    },
+  const byRange = Map.groupBy(located, ({ all, place }) => JSON.stringify(rangeOf(place, all[0]!.join)));
+  const earlier = new EarlierJoins(open);
+  return [...byRange.values()].flatMap((same) =>
+    conflictsOf(earlier.sidesOf(same.flatMap(({ all }) => all)), same[0]!.place),
   );
 }
 
@@ -101,7 +88,7 @@ export function showWord(conflict: WordConflict, isWhole: boolean): ShownWord {
 }
 
 /** The first finding is one that is at `place`. */
-function conflictsOf(findings: readonly JoinFinding[], sides: readonly StoredSide[], place: WordPlace): WordConflict[] {
+function conflictsOf({ findings, sides }: Sides, place: WordPlace): WordConflict[] {
   const {
     join,
     place: { id: name },

@@ -12,6 +12,8 @@ import type { Arrivals } from "../find/arrivals.ts";
 import { placeholderFinding } from "../model/finding.ts";
 import type { Finding, Id } from "../model/finding.ts";
 
+export type JoinFinding = Finding & { readonly join: StoredJoin };
+
 export interface StoredJoin {
   /** From the first to the last disputed character. What a side has only added can lie between them. */
   readonly merged: string;
@@ -59,7 +61,8 @@ export interface SideRun {
 
 /** Every peer that sees the same merged characters gives the finding the same id. */
 export function joinFinding(join: StoredJoin, atMs: number): Finding {
-  const name = `word ${join.parts.length === 0 ? join.start.join() : keyOf(mergedIds(join))}`;
+  // A third side can add text between the same disputed characters.
+  const name = `word ${join.start.join()} ${keyOf(mergedIds(join))} ${join.merged.length}`;
   return {
     ...placeholderFinding(name, name, atMs),
     users: [...new Set(join.sides.flatMap(({ users }) => users))],

@@ -54,11 +54,11 @@ export function prepareWordAuthors(store: Store, name: string, schema: string | 
   replay.applyAll(rows);
   const known = readRecorded(store, name);
   const words = openWords(replay.doc, known.findings, known.resolved).filter(({ users }) => users.length === 0);
-  const unnamed = new Set(words.map(({ side }) => side));
+  const unnamed = new Set(words.map(({ side }) => side.edits));
   const named = known.findings.flatMap(({ join, atMs }) => {
     const completed =
-      join?.sides.some((side) => unnamed.has(side)) === true ? withAuthors(join, replay.arrivals) : undefined;
-    const addsUser = completed?.sides.some(({ users }, at) => users.length > 0 && unnamed.has(join!.sides[at]!));
+      join?.sides.some((side) => unnamed.has(side.edits)) === true ? withAuthors(join, replay.arrivals) : undefined;
+    const addsUser = completed?.sides.some(({ users }, at) => users.length > 0 && unnamed.has(join!.sides[at]!.edits));
     return addsUser === true ? joinFinding(completed!, atMs) : [];
   });
   const findings = encodeFitting(store, place, known, named);
