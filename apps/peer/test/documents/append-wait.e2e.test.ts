@@ -38,7 +38,7 @@ test("[CLI32, LAG14] append writes a line on a writable peer, and reports where 
   expect((await say([...words, "--token"])).stdout).toMatch(/^[A-Za-z0-9_-]+\n$/);
   const late = await say([...words, "--copies", "2", "--timeout", "50ms"]);
   expect(late.code).toBe(1);
-  expect(late.stderr).toMatch(/YARROW_COPIES_MISSING .*\n {2}hint: .* will replicate as soon as/);
+  expect(late.stderr).toMatch(/YARROW_COPIES_MISSING .*\n {2}hint: .* replicates as soon as/);
 
   const refused = await say(["append", "n", "two", "--data", folders.far]);
   expect(refused).toMatchObject({ code: 1, stdout: "" });
