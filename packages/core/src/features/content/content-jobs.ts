@@ -5,7 +5,7 @@
  * is then one more editor that was briefly offline. `record-edit.ts` merges its edit with everything written since.
  */
 import { createHash } from "node:crypto";
-import { DELETED_SINCE, formatBase, parseBase, unknownBase } from "@yarrow/content";
+import { DELETED_SINCE, baseRequired, formatBase, parseBase, unknownBase } from "@yarrow/content";
 import type { Base } from "@yarrow/content";
 import {
   editFile,
@@ -19,6 +19,7 @@ import {
   renderEdited,
   renderRoot,
   restoreBlocks,
+  rootsThatShowContent,
 } from "@yarrow/content/algorithms";
 import type { EditTarget, EditedRoot, LateContent, RecordedEdit } from "@yarrow/content/algorithms";
 import type { HiddenByWrite } from "@yarrow/content/conflicts";
@@ -200,13 +201,15 @@ function carry(
   const local = new Set(since.later.flatMap(({ source, update }) => (source === "local" ? [update] : [])));
   const { resolved } = readRecorded(store, name);
   const restored = restoreBlocks(ids, since.earlier, later, { resolved, local, deletions });
-  if (restored === undefined || restored.late.added.clients.size === 0) return undefined;
+  if (restored === undefined) return undefined;
+  const hasTyping = restored.late.added.clients.size > 0;
+  if (!hasTyping && restored.late.deleted.clients.size === 0) return undefined;
   const current = { ...readCurrent(store, name), parts: [...since.earlier, ...later] };
   const repeated = unlessRefused(() =>
     prepare(name, request, current, readBase(store, name, request.base!, current), restored.late),
   );
   const merged = repeated?.changed === true ? restored.toMerge(repeated.update!) : undefined;
-  if (merged === undefined && repeated?.changed !== false) return undefined;
+  if (merged === undefined && !(hasTyping && repeated?.changed === false)) return undefined;
   return { edit: merged && { ...merged, incarnation }, resolution: resolve(store, name, restored.late.added) };
 }
 
@@ -235,8 +238,21 @@ function prepare(
   const target = targetOf(name, request, current, parts, late);
   const applyFile = request.format === "text" ? editTextFile : editFile;
   const apply = request.isFile === true ? applyFile : editRoot;
-  const recorded = recordFirstPatch(target, request) ?? recordEdit(target, (doc, draft) => apply(doc, request, draft));
+  let guardedRoots: readonly string[] = [];
+  const recorded =
+    recordFirstPatch(target, request) ??
+    recordEdit(target, (doc, draft) => {
+      if (replacesUnseen(request)) guardedRoots = rootsThatShowContent(doc);
+      return apply(doc, request, draft);
+    });
+  if (recorded.changed && guardedRoots.includes(recorded.result.root)) throw baseRequired(name, recorded.result.root);
   return preparedOf(name, request, current, parts, recorded);
+}
+
+/** Whether a request has whole content, and says nothing about the content that it would replace. */
+function replacesUnseen({ format, base, expects, overwrite, isFile }: ContentEdit): boolean {
+  const isWhole = format !== "merge-patch" && format !== "replace" && format !== "append";
+  return isWhole && base === undefined && expects === undefined && overwrite !== true && isFile !== true;
 }
 
 function targetOf(

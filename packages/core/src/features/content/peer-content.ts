@@ -27,6 +27,7 @@ export interface PeerContentParts extends SmallWritesParts {
   readonly replica: Pick<Replica, "watchEdits">;
   readonly writer: Writer;
   readonly large: LargeWork;
+  readonly onLateDeletion: (name: string) => void;
   /** The configured schema specification as JSON text. */
   readonly editorSchema: string | undefined;
   readonly ignoreConflicts: readonly string[];
@@ -230,6 +231,7 @@ export class PeerContent {
       lineBreaks,
       principal,
       expects,
+      overwrite,
     } = options;
     const { editorSchema: schema, ignoreConflicts: ignored } = this.#parts;
     const author = shared === true && base === undefined && isImport !== true ? principal : undefined;
@@ -240,6 +242,7 @@ export class PeerContent {
       base,
       principal,
       expects,
+      overwrite,
       schema,
       ignored,
       check,
