@@ -91,14 +91,15 @@ it("[COL8] a refused write survives a reload, and is saved once it is allowed", 
 });
 
 it("[COL11] reports a full store, keeps the change in memory, and stores it when there is space", async () => {
-  const { client, pumps, offline, openPage } = await offlineDevice();
+  const { client, pumps, wire, offline, openPage } = await offlineDevice();
   await pumps.patch("pumps/1", { first: true });
   await expect.poll(() => inJournal(offline, (calls) => calls.getAll())).toEqual([]);
   const free = fillStore("calls", "entries");
   await expect(pumps.patch("pumps/1", { second: true })).rejects.toMatchObject({ code: "storage" });
   expect(pumps.state).toMatchObject({ storage: "failed", saved: false, error: { code: "storage" } });
   expect(shown(pumps)[1]).toMatchObject({ first: true, second: true });
-  const meanwhile = await openPage();
+  const meanwhile = openPumps([wire], { offline });
+  await until(() => meanwhile.pumps.state.loaded);
   expect(shown(meanwhile.pumps)[1]).toEqual({ checks: { seal: "ok" }, first: true });
   meanwhile.client.close();
 

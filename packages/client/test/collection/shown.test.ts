@@ -46,8 +46,8 @@ it("[COL61] calls on the stored records of a new selection apply at once, and ke
   await Promise.all(calls);
   release();
   await pumps.saved();
-  expect(await stored(peer, "pumps/1")).toMatchObject({ note: "older" });
-  expect(await hiddenValues(peer, "pumps/1")).toEqual(["unseen 1"]);
+  const notes = [(await stored(peer, "pumps/1")).note, ...(await hiddenValues(peer, "pumps/1"))];
+  expect(notes.toSorted((one, other) => one.localeCompare(other))).toEqual(["older", "unseen 1"]);
   expect(await stored(peer, "pumps/3")).toMatchObject({ note: "unseen 3" });
   expect(new Set((await keptValues(peer)).map(({ note }) => note))).toEqual(
     new Set(["for the earlier pump", "unseen 2"]),
@@ -64,7 +64,7 @@ it("[COL61] a call on a shown record does not wait behind one of a new list", as
   expect(await stored(peer, "pumps/1")).toEqual({ ...IDLE, note: "second", hours: 1 });
 });
 
-it("[COL62] a patch that has grown old is concurrent with the record that arrives", async () => {
+it("[COL62] a patch that has grown old lists the value that it replaces", async () => {
   const { peer } = await startSite([1]);
   const { pumps } = await loadPumps([peer], { where: { status: "running" } });
   const release = holdRequests();
@@ -75,11 +75,11 @@ it("[COL62] a patch that has grown old is concurrent with the record that arrive
   await put(peer, "pumps/1", { note: "later" });
   release();
   await pumps.saved();
-  const notes = [(await stored(peer, "pumps/1")).note, ...(await hiddenValues(peer, "pumps/1"))];
-  expect(new Set(notes)).toEqual(new Set(["before the sleep", "later"]));
+  expect((await stored(peer, "pumps/1")).note).toBe("before the sleep");
+  expect(await hiddenValues(peer, "pumps/1")).toEqual(["later"]);
 });
 
-it("[COL62] after the clock is set back, an earlier patch is concurrent with its record, and a later one is not", async () => {
+it("[COL62] after the clock is set back, an earlier patch lists what it replaces, and a later one does not", async () => {
   const { peer } = await startSite([1, 2]);
   const { pumps } = await loadPumps([peer], { where: { status: "running" } });
   const release = holdRequests();

@@ -58,6 +58,11 @@ export class Journal {
     this.#unwritten = this.#unwritten.filter((note) => note.number > number);
   }
 
+  /** The unwritten notes of these names are no longer needed. */
+  drop(names: ReadonlySet<string>): void {
+    this.#unwritten = this.#unwritten.filter(({ name }) => !names.has(name));
+  }
+
   /** Errors: those of `Connection.transact`. */
   async write(): Promise<void> {
     const notes = [...this.#unwritten];

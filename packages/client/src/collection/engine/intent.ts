@@ -36,10 +36,11 @@ export function patchCall(engine: Engine, caller: Caller, name: string, patch: o
 
 /** Undefined if only a peer could tell which record is meant. */
 export function deletionCall(engine: Engine, caller: Caller, name: string): Call | undefined {
-  const { queue } = engine;
+  const { queue, documents } = engine;
   const patches = livePatches(queue.of(name));
-  const drafts = patches.slice(0, 1).map(({ id }) => id);
-  const call = { ...newCall(engine, caller, name), drafts };
+  const typed = documents.draftWriters(name);
+  const drafts = [...patches.slice(0, 1).map(({ id }) => id), ...typed];
+  const call = { ...newCall(engine, caller, name), drafts, isExposed: typed.length > 0 };
   const shown = withPatches({}, patches);
   switch (planDeletion(knowledgeOf(engine, caller, name), caller.feed.reach === "offline")) {
     case "row":

@@ -66,7 +66,7 @@ export class Sealer {
       if (!sealed) return step;
       // Another tab has sealed the calls first, or the user has taken them back.
       if (queue.get(name).sealed?.id !== sealed.id) return [];
-      if (offline.entries.get(name).sealed?.id === sealed.id) return step;
+      if (offline.entries.get(name).sealed?.id === sealed.id || queue.isPrivate(name)) return step;
       return this.#mustWait(name) ? [] : this.#signed(step, sealed);
     });
   }

@@ -77,6 +77,11 @@ const write = z.strictObject({
   clients: z.array(count).max(JOINED_EDITS_MAX).describe("All of them, if it joins several edits.").optional(),
   creator: count.describe("The Yjs client id of the unconfirmed edit that has created the record.").optional(),
   delete: z.boolean().describe("Delete the record. It applies only without `update`.").optional(),
+  drafts: z
+    .array(z.uint32())
+    .max(JOINED_EDITS_MAX)
+    .describe("With `delete`: the Yjs client ids of a new record that may still be on its way.")
+    .optional(),
 });
 const pushBody = jsonBody(z.strictObject({ writes: z.array(write).max(PUSH_WRITES_MAX) }), PUSH_BYTES_MAX);
 
