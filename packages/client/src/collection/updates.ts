@@ -51,13 +51,6 @@ export function covers(whole: Uint8Array, part: Uint8Array): boolean {
   return (outline && outlineOf(whole)?.includes(outline)) || !absorb(load(whole), part);
 }
 
-/** Like `mergeEdits` and faster, for an edit that was made on exactly the base and the first one. It can hide nothing. */
-export function appendUpdate(base: Uint8Array, first: Uint8Array, second: Uint8Array): Uint8Array {
-  const [doc, merged] = [borrow(mergeStates([base, first, second])), Y.mergeUpdates([first, second])];
-  if (!isWhole(doc)) return merged;
-  return encodeWith(doc, Y.diffUpdate(merged, Y.encodeStateVector(doc)), extentOf(base).vector);
-}
-
 /** Merges edits of one base, without the values that they replace themselves. */
 export function mergeEdits(base: Uint8Array, updates: Uint8Array[]): Uint8Array {
   const [doc, merged] = [load(base), Y.mergeUpdates(updates)];

@@ -16,6 +16,8 @@ const REAL_WAIT_MS_MAX = 1_000;
 const RECORD_BYTES = 3_600;
 /** Records travel in Base64. */
 const ENCODED_BYTES = (RECORD_BYTES * 4) / 3;
+/** The write of a new record also has its signature. */
+const SIGNATURE_BYTES = 80;
 
 const textOf = (bytes: number) => Buffer.from(noise(bytes)).toString("base64").slice(0, bytes);
 const namesOf = (count: number) => Array.from({ length: count }, (_, index) => `pumps/${index}`);
@@ -91,7 +93,7 @@ describe.each(sweep(LINES))("on a $name line", (options) => {
     write(names);
     await until(() => pumps.state.records.length === names.length && pumps.state.saved);
     expect(peer.documents()).toHaveLength(names.length);
-    expect(line.up.bytes).toBeLessThan(1.2 * names.length * ENCODED_BYTES);
+    expect(line.up.bytes).toBeLessThan(names.length * (1.2 * ENCODED_BYTES + SIGNATURE_BYTES));
     expect(drops).toEqual([]);
   });
 

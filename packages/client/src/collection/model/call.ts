@@ -36,7 +36,7 @@ export interface Call {
   readonly follows?: number | undefined;
   /** That patch was on its way to a peer, which the store may not know. */
   readonly followsWrite?: boolean | undefined;
-  /** That patch had left the store before this call got there. */
+  /** That patch has left the store without becoming part of this call's base. */
   readonly isLate?: boolean | undefined;
   /** No list showed its record, so the user may have meant a new one. */
   readonly isUnlisted?: boolean | undefined;

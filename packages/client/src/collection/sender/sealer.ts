@@ -12,7 +12,7 @@ import * as Y from "yjs";
 import { ATTEMPT_NOTE_MS, PROMPT_ANSWER_MS } from "../../wire/collection-limits.ts";
 import { offer, refuse, skip } from "../model/pending.ts";
 import type { Refusal, Sealed } from "../model/pending.ts";
-import { needsAnswer, refusalOf, seal, signatureOf } from "../model/seal.ts";
+import { isSuperseded, needsAnswer, refusalOf, seal, signatureOf } from "../model/seal.ts";
 import type { Requests } from "../requests.ts";
 import { EMPTY_UPDATE } from "../updates.ts";
 import type { SenderContext } from "./lane.ts";
@@ -46,7 +46,7 @@ export class Sealer {
       if (!earlier && !isCurrent && needsAnswer(first, queue.page)) return { name, calls, writes: questionOf(name) };
       const sealed = this.#seal(name);
       if (!sealed) return undefined;
-      if (sealed.update !== EMPTY_UPDATE)
+      if (sealed.update !== EMPTY_UPDATE && !(earlier && isSuperseded(sealed, rows.get(name)?.state)))
         return { name, calls, sealed, writes: writesOf(rows, name, sealed, deliveries.needsBase(name)) };
       queue.step(name, skip(sealed));
       queueMicrotask(() => this.#context.publish());
@@ -56,7 +56,7 @@ export class Sealer {
 
   /** Invariants 2 and 3. Resolves to the steps that may be sent. */
   async offer(planned: readonly Step[]): Promise<Step[]> {
-    const { queue, offline } = this.#context;
+    const { rows, queue, offline } = this.#context;
     const names = planned.filter(({ sealed }) => sealed).map(({ name }) => name);
     for (const { name, sealed } of planned) if (sealed) queue.step(name, offer(sealed, queue.page));
     if (!offline || !names.length) return [...planned];
@@ -67,7 +67,7 @@ export class Sealer {
       // Another tab has sealed the calls first, or the user has taken them back.
       if (queue.get(name).sealed?.id !== sealed.id) return [];
       if (offline.entries.get(name).sealed?.id === sealed.id || queue.isPrivate(name)) return step;
-      return this.#mustWait(name) ? [] : this.#signed(step, sealed);
+      return this.#mustWait(name) || isSuperseded(sealed, rows.get(name)?.state) ? [] : this.#signed(step, sealed);
     });
   }
 
@@ -115,10 +115,10 @@ export class Sealer {
     }
   }
 
-  /** While a stopped tab blocks the store, each page sends only its own calls. Otherwise two could seal the same ones. */
+  /** While the store is blocked, each page sends only its own calls. Otherwise two could seal the same ones. */
   #mustWait(name: string): boolean {
-    const { queue, offline } = this.#context;
-    return queue.isOverdue && !offline?.database.failure && queue.of(name)[0]?.page !== queue.page;
+    const { queue } = this.#context;
+    return queue.isBlocked && queue.of(name)[0]?.page !== queue.page;
   }
 
   async #untilStored(names: readonly string[]): Promise<void> {
