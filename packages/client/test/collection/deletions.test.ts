@@ -3,7 +3,7 @@ import { expect, it, vi } from "vitest";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { outbox } from "../../src/outbox.ts";
-import { authorize, goOffline, intercept, loadPumps, post, put, shown, stored } from "./collections.ts";
+import { authorize, goOffline, intercept, loadPumps, openPumps, post, put, shown, stored } from "./collections.ts";
 
 useIndexedDb();
 
@@ -59,6 +59,15 @@ it("[COL370] a patch or another deletion replaces a refused deletion", async () 
   await pumps.delete(NAME);
   await pumps.saved();
   expect(peer.documents()).toEqual([]);
+});
+
+it("[COL370] so does a patch of a page that has not read the store yet", async () => {
+  const { peer, client, offline } = await refuseDeletion();
+  client.close();
+  const { pumps } = openPumps([peer], { offline });
+  await pumps.patch(NAME, { hours: 1 });
+  await until(() => pumps.state.saved);
+  expect(await stored(peer, NAME)).toEqual({ ...PUMP, hours: 1 });
 });
 
 it("[COL370] a new record behind a refused deletion does not merge with the old one", async () => {

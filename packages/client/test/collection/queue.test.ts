@@ -6,11 +6,11 @@ import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 import { settle, startPeer, until } from "@yarrow/core/test/peers.ts";
 import { Queue } from "../../src/collection/edits/queue.ts";
 import { engineOf } from "../../src/collection/engine/engine.ts";
-import { signatureOf } from "../../src/collection/model/seal.ts";
+import { isSuperseded, signatureOf } from "../../src/collection/model/seal.ts";
 import { outbox } from "../../src/outbox.ts";
 import { STORE_LOAD_MS } from "../../src/wire/collection-limits.ts";
 import { authorize, fillStore, goOffline, inJournal, inQueue, intercept, loadPumps } from "./collections.ts";
-import { put, shown, stored } from "./collections.ts";
+import { put, shown, stateOf, stored } from "./collections.ts";
 
 useIndexedDb();
 
@@ -101,6 +101,14 @@ it("[COL377] a patch that was sent while the store failed is not applied again b
   await put(peer, "pumps/2", { note: "corrected" });
   await (await loadPumps([peer], { offline })).pumps.saved();
   expect([await stored(peer, "pumps/2"), await hiddenValues(peer)]).toEqual([{ note: "corrected" }, []]);
+});
+
+it("[COL377] a write is dropped if the row has its calls in another page's form", () => {
+  const update = stateOf({ note: "new" });
+  const sealed = { calls: [70_000], update };
+  const signed = (state) => Y.mergeUpdates([state, signatureOf(70_000)]);
+  const states = [update, signed(update), signed(stateOf({ note: "new" }))];
+  expect(states.map((state) => isSuperseded(sealed, state))).toEqual([false, false, true]);
 });
 
 it("[COL11] a page whose store keeps failing does not gather the calls that a peer has saved", async () => {

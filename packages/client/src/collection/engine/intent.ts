@@ -5,7 +5,7 @@ import type { Base, Call } from "../model/call.ts";
 import { planDeletion, planPatch } from "../model/decisions.ts";
 import type { Knowledge } from "../model/decisions.ts";
 import { namedPart } from "../model/net-patch.ts";
-import { isSealed } from "../model/pending.ts";
+import { inEffect, isSealed } from "../model/pending.ts";
 import { EMPTY_UPDATE } from "../updates.ts";
 import type { Caller } from "./caller.ts";
 import type { Engine } from "./engine.ts";
@@ -58,7 +58,7 @@ function knowledgeOf(engine: Engine, caller: Caller, name: string): Knowledge {
   const { queue, feeds, lists, rows } = engine;
   const { feed } = caller;
   const { base, isBound } = queue.viewOf(name);
-  const calls = queue.of(name);
+  const { calls } = inEffect(queue.get(name));
   const isShown = (): boolean => caller.sightOf(name) === "record" || lists.showsUnconfirmed(name);
   const isAnswered = !caller.expectsAnswerFor(name);
   if (isBound) return "record";

@@ -3,7 +3,7 @@ import { covers, mergeStates } from "../updates.ts";
 import { valueOf } from "../values.ts";
 import { livePatches, withPatches } from "./call.ts";
 import type { Base } from "./call.ts";
-import { isRefusedDeletion } from "./pending.ts";
+import { inEffect } from "./pending.ts";
 import type { Pending } from "./pending.ts";
 import { isSameDocument } from "./row.ts";
 import type { Row } from "./row.ts";
@@ -21,7 +21,7 @@ export interface View {
 const DELETED: View = { value: undefined, base: undefined, saved: undefined, isBound: false };
 
 export function viewOf(pending: Pending, row: Row | undefined): View {
-  const calls = pending.calls.length === 1 && isRefusedDeletion(pending) ? [] : pending.calls;
+  const { calls } = inEffect(pending);
   const patches = livePatches(calls);
   if (calls.length && !patches.length) return DELETED;
   const meant = patches.findLast(({ base }) => base)?.base;
