@@ -41,7 +41,7 @@ export const TOPICS: readonly Topic[] = [
   topic("spaces", "Spaces", "guides/spaces", /^core\/(api\/(spaces|transfer)|scopes)/),
   topic("backups", "Backups and archives", "guides/backup-and-restore", /^core\/(api\/)?(backup|archive)/),
   topic("status", "Status and errors", "guides/monitoring", /^core\/(api\/status|base)|^replica|^protocol/),
-  topic("client", "Client", "guides/client", /^client\/(index|base|extras|net)/),
+  topic("client", "Client", "guides/client", /^client\/(index|base|extras|conflicts|net)/),
   topic("collections", "Collections", "guides/collections", /^client\/collection/),
   topic("device", "Outbox, files and SQLite", "guides/offline", /^client\/(outbox|files|sqlite)/),
   topic("react", "React hooks", "guides/frameworks", /^client\/react/),

@@ -84,7 +84,7 @@ const FOLDERS: Readonly<Record<string, readonly string[]>> = {
   [CLIENT_SOURCES]: [
     ..."wire base storage net document sqlite ended collection".split(" "),
     ..."model store rows edits sender feeds engine views".split(" ").map((part) => `collection/${part}`),
-    ..."files outbox".split(" "),
+    ..."conflicts files outbox".split(" "),
   ],
 };
 

@@ -1,13 +1,24 @@
 /** `@yarrow/client/extras`: optional functions for a client. A page that does not import them does not load them. */
 import type { Client, Deletion, TokenScope } from "./base/api.ts";
 import { unsentRecords } from "./collection/views/unsent.ts";
+import type { ConflictList } from "./conflicts/api.ts";
+import { LiveConflicts } from "./conflicts/live-conflicts.ts";
 import type { OpenDocument } from "./document/document.ts";
 import type { ClientInternals } from "./document/internals.ts";
 import { filesOf } from "./files/client-files.ts";
 import { fetchFromPeers } from "./net/peer-fetch.ts";
 import { namesByUrgency, releaseWhenLoaded } from "./outbox/documents.ts";
 
+export type * from "./conflicts/api.ts";
 export { HttpSocket } from "./net/http-socket.ts";
+
+/**
+ * Lists the open conflicts of a document or record, keeps the list current, and restores or dismisses them. It keeps the
+ * document open until you close the list. The peer must have authentication. Errors: closed.
+ */
+export function conflicts(client: Client, name: string): ConflictList {
+  return new LiveConflicts(client as ClientInternals, name);
+}
 
 /** Like `fetch`, for a path of the HTTP API such as `/search?q=plan`. The body must not be a stream. */
 export type PeerFetch = (path: string, init?: RequestInit) => Promise<Response>;

@@ -1,5 +1,5 @@
 /**
- * `@yarrow/client/react`: hooks for documents, presence, records, files and the outbox. They open nothing during
+ * `@yarrow/client/react`: hooks for documents, presence, records, conflicts, files and the outbox. They open nothing during
  * server rendering, or while the client is undefined. They report a closed client, because an error would unmount the
  * page.
  */
@@ -18,6 +18,8 @@ import { queryOf } from "./collection/views/options.ts";
 import type { Query } from "./collection/views/options.ts";
 import { recordQueryOf, recordSelector } from "./collection/views/record.ts";
 import { dropPreview, recordsInMemory } from "./collection/views/shown.ts";
+import type { ConflictList, ConflictsState } from "./conflicts/api.ts";
+import { LiveConflicts, NO_CONFLICTS } from "./conflicts/live-conflicts.ts";
 import type { ClientInternals } from "./document/internals.ts";
 import { fileUrl } from "./files.ts";
 import { REFUSED_FILE_RETRY_MS } from "./files/limits.ts";
@@ -61,6 +63,8 @@ export interface UseCollection<Value = Record<string, unknown>>
 
 export interface UseRecord<Value = Record<string, unknown>>
   extends RecordState<Value>, Pick<LiveRecord<Value>, "patch" | "delete" | "discard"> {}
+
+export interface UseConflicts extends ConflictsState, Pick<ConflictList, "restore" | "dismiss"> {}
 
 export interface UseOutbox extends OutboxState, Pick<Outbox, "discard"> {}
 
@@ -183,6 +187,12 @@ export function useRecord<Value = Record<string, unknown>>(
   return useSyncExternalStore(subscribe, read, readOnServer) as UseRecord<Value>;
 }
 
+/** Follows the conflicts of a document or record while the component is mounted. Its functions keep their identity. */
+export function useConflicts(client: Client | null | undefined, name: string): UseConflicts {
+  const { subscribe, read } = useMemo(() => conflictsSource(client, name), [client, name]);
+  return useSyncExternalStore(subscribe, read, read);
+}
+
 /** Sends the user's unsent work while the component is mounted, and renders what is left. */
 export function useOutbox(client: Client | null | undefined): UseOutbox {
   const { subscribe, read } = useMemo(() => outboxSource(client), [client]);
@@ -221,6 +231,26 @@ function documentSource(client: Client | null | undefined, name: string): Source
       doc.off("afterTransaction", edited);
       document.close();
     };
+  };
+  return { subscribe, read: () => snapshot };
+}
+
+function conflictsSource(client: Client | null | undefined, name: string): Source<UseConflicts> {
+  let list: ConflictList | undefined;
+  const actions = {
+    restore: (id: string) => list?.restore(id) ?? Promise.reject(clientClosed()),
+    dismiss: (id: string) => list?.dismiss(id) ?? Promise.reject(clientClosed()),
+  };
+  let snapshot: UseConflicts = { ...NO_CONFLICTS, ...actions };
+  const subscribe = (changed: () => void): (() => void) => {
+    if (!isOpen(client)) return () => {};
+    const opened = new LiveConflicts(client as ClientInternals, name);
+    list = opened;
+    opened.subscribe((state) => {
+      snapshot = { ...state, ...actions };
+      changed();
+    });
+    return () => opened.close();
   };
   return { subscribe, read: () => snapshot };
 }
