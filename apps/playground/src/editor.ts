@@ -13,6 +13,7 @@ import { caretLabels } from "./caret-labels.ts";
 import type { Pass } from "./passes.ts";
 import type { Person } from "./people.ts";
 import { bindTitle } from "./title-field.ts";
+import { UnsentEdits } from "./unsent-edits.ts";
 
 export type Connection =
   | { readonly kind: "connecting" }
@@ -45,15 +46,19 @@ export class Editor {
   readonly #awareness = new Awareness(this.#doc);
   readonly #readOnly = new Compartment();
   readonly #view: EditorView;
+  readonly #unsent: UnsentEdits;
   #provider: WebsocketProvider;
 
   constructor(options: EditorOptions) {
     this.#options = options;
+    this.#unsent = new UnsentEdits(JSON.stringify([options.label, options.pass?.name]), this.#doc);
     this.#awareness.setLocalStateField("user", options.person);
     this.#awareness.on("change", () => this.#tellPeople());
     this.#doc.on("update", (_update: Uint8Array, _origin: unknown, _doc: Y.Doc, transaction: Y.Transaction) => {
       try {
-        if (transaction.local) options.onTyped();
+        if (!transaction.local) return;
+        options.onTyped();
+        if (!this.#provider.synced) this.#unsent.keep();
       } catch (error) {
         // After an error in this listener, Yjs would report no more edits to the provider.
         reportError(error);
@@ -63,7 +68,7 @@ export class Editor {
     options.title.readOnly = options.pass?.access === "read";
     this.#view = new EditorView({
       parent: options.parent,
-      state: EditorState.create({ extensions: this.#extensions() }),
+      state: EditorState.create({ doc: this.#doc.getText(ROOT).toJSON(), extensions: this.#extensions() }),
     });
     this.#provider = this.#connect(options.url);
     this.#tellPeople();
@@ -93,7 +98,9 @@ export class Editor {
     provider.on("status", ({ status }) => {
       onConnection({ kind: status === "connected" ? "connected" : "connecting" });
     });
+    provider.on("sync", (isSynced) => isSynced && this.#unsent.forget());
     provider.on("closed", ({ code, reason }) => {
+      this.#unsent.forget();
       this.#view.dispatch({ effects: this.#readOnly.reconfigure(EditorState.readOnly.of(true)) });
       this.#options.title.readOnly = true;
       onConnection({ kind: "refused", reason: reason || `code ${code}` });

@@ -121,7 +121,7 @@ export class PeerPanel {
       case "connected":
         return this.#connection.replaceChildren();
       case "connecting":
-        return this.#connection.replaceChildren("Connecting to the peer… Your edits are kept in this browser.");
+        return this.#connection.replaceChildren("Connecting to the peer… Your edits are kept in this tab.");
       case "refused": {
         const again = element("button", { type: "button" }, "Start again");
         again.addEventListener("click", () => this.#reopen());

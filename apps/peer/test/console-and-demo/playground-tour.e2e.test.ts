@@ -35,6 +35,8 @@ test("a killed process is shown offline, the others go on, and what was typed th
   await oneText(tab, ["A", "C"], ["Before. After. Later. "]);
   await tab.write("B", "Waiting. ");
   expect(await tab.text("B")).toBe("Before. Waiting. ");
+  await tab.reload();
+  await expectSoon(() => tab.text("B")).toBe("Before. Waiting. ");
   await expectSoon(() => tab.agreement()).toEqual({
     equal: false,
     mood: "incomplete",
