@@ -73,9 +73,11 @@ test("the tutorial's till lists open orders, shows a refusal, and sells during a
   const [, shown, hidden] = (await office.innerText("#reader-conflicts tbody")).trim().split("\t");
   expect(new Set([shown, hidden])).toEqual(new Set(["18", "25"]));
   await expectPrice("Cake", shown);
+  await soon(() => row("Cake").innerText()).toContain(`price was also set to ${hidden} Use that`);
   await office.click('#reader [data-action="restore"]');
   await office.click("dialog .primary");
   await expectPrice("Cake", hidden);
+  await soon(() => row("Cake").innerText()).not.toContain("Conflict");
   for (const user of [first, second]) expect(await complaintsOf(user)).toEqual([]);
 
   await shell.run("kill $(jobs -p); wait\n");

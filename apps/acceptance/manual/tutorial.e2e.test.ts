@@ -10,15 +10,15 @@ import { blocks, complaintsOf, install, paste, read, soon, startShell, withFreeP
 const [TUTORIAL = "", WALKTHROUGH = ""] = read("docs/guides/tiptap.md").split("\n## The complete application\n");
 const SERVICE_WORKER = blocks(read("docs/guides/offline.md")).find(({ file }) => file === "public/sw.js")!;
 
-test("the tutorial has fewer than 60 lines of JavaScript, and installs every package that they import", () => {
+test("the tutorial has fewer than 65 lines of JavaScript, and installs every package that they import", () => {
   const lastVersions = new Map(blocks(TUTORIAL).map(({ file, code }) => [file, code.trimEnd().split("\n")]));
   const code = ["editor.js", "page.js", "server.mjs"].flatMap((file) => lastVersions.get(file)!);
   // The step for offline editing adds one line.
-  expect(code.length + 1).toBeLessThan(60);
+  expect(code.length + 1).toBeLessThan(65);
   const lines = blocks(TUTORIAL).flatMap((block) => block.code.split("\n"));
   expect(lines.filter((line) => line.length > 120)).toEqual([]);
   const installed = blocks(TUTORIAL)[0]!.code.split(/\s+/);
-  const imported = code.flatMap((line) => /from "(?!node:|@yarrow|\.)(.+)"/.exec(line)?.[1] ?? []);
+  const imported = lines.flatMap((line) => /from "(?!node:|@yarrow|\.)((?:@[^/]+\/)?[^/"]+)/.exec(line)?.[1] ?? []);
   expect(installed).toEqual(expect.arrayContaining(imported));
 });
 
@@ -46,6 +46,8 @@ async function startTutorial() {
     for (const { file, language, code } of reached) {
       if (file) writeFileSync(join(folder, file), code);
       else if (language === "html") edit("public/index.html", (old) => old + code);
+      else if (code.startsWith("import ")) edit("page.js", (old) => code + old);
+      else if (code.includes("showEditor(")) edit("page.js", (old) => old.replace(/^ +showEditor\(.*\n/m, code));
       else if (language === "js") edit("page.js", (old) => old.replace(/^.*connect\(.*\n/m, code));
       else await shell.run(code);
     }
@@ -74,6 +76,15 @@ async function logIn(user: Visitor, name: string, password: string) {
 }
 
 const cachedPage = ({ page }: Visitor) => page.evaluate(async () => (await caches.match("/page.js"))?.text());
+
+async function replaceDigit({ editor, page }: Visitor, old: string, digit: string) {
+  await editor.evaluate(({ editor: { state, commands } }, text) => {
+    const from = state.doc.textContent.indexOf(text) + 1;
+    commands.setTextSelection({ from, to: from + 1 });
+  }, old);
+  await editor.focus();
+  await page.keyboard.type(digit);
+}
 
 /** The editor's HTML, without attributes and other users' cursors. */
 function htmlOf({ editor }: Visitor) {
@@ -110,7 +121,7 @@ test("[API88] in the tutorial's editor, two users type a heading and a list, pas
   await expectBoth(`<h1>Our Trip</h1>${list}<p></p>`);
 });
 
-test("the tutorial's editor has login, cursors, failover and offline editing", async () => {
+test("[WEB391] the tutorial's editor has login, cursors, failover and offline editing, and settles a disputed word", async () => {
   const { folder, shell, url, ann, ben, next, remaining } = await startTutorial();
   const cursors = () => ben.page.locator(".collaboration-carets__label").allTextContents();
   await ann.append("one");
@@ -144,14 +155,17 @@ test("the tutorial's editor has login, cursors, failover and offline editing", a
   await soon(() => status(ann)).toBe("Saved (connected)");
   await soon(ben.text).toBe("one two three");
 
+  const loadNewBuild = async () => {
+    const built = readFileSync(join(folder, "public/page.js"), "utf8");
+    for (const user of [ann, ben]) {
+      await user.page.reload();
+      await soon(async () => (await cachedPage(user)) === built).toBe(true);
+      await user.page.reload();
+      await soon(() => status(user)).toBe("Saved (connected)");
+    }
+  };
   await next();
-  const built = readFileSync(join(folder, "public/page.js"), "utf8");
-  for (const user of [ann, ben]) {
-    await user.page.reload();
-    await soon(async () => (await cachedPage(user)) === built).toBe(true);
-    await user.page.reload();
-    await soon(() => status(user)).toBe("Saved (connected)");
-  }
+  await loadNewBuild();
   // A user who still has access must get back in with a new token.
   await shell.run("until yarrow show notes/first --data ./b | grep -q three; do sleep 0.2; done\n");
   await shell.run("yarrow revoke --user ann --data ./a && yarrow revoke --user ann --data ./b\n");
@@ -159,6 +173,25 @@ test("the tutorial's editor has login, cursors, failover and offline editing", a
   await ann.append(" four");
   await soon(ben.text).toBe("one two three four");
   await soon(() => status(ann)).toBe("Saved (connected)");
+
+  await next();
+  await loadNewBuild();
+  await ann.append(" Give 10 mg");
+  await soon(ben.text).toBe("one two three four Give 10 mg");
+  await soon(() => status(ann)).toBe("Saved (connected)");
+  await next();
+  await replaceDigit(ann, "0", "5");
+  await replaceDigit(ben, "1", "2");
+  await next();
+  const marked = (user: Visitor) => user.editor.locator("[data-word]").allTextContents();
+  for (const user of [ann, ben]) await soon(async () => (await marked(user)).join("")).toBe("25");
+  await ben.editor.locator("[data-word]").first().click();
+  expect((await ben.page.locator("menu button").allTextContents()).toSorted()).toEqual(["ann: 15", "ben: 20"]);
+  await ben.page.getByText("ann: 15").click();
+  for (const user of [ann, ben]) {
+    await soon(user.text).toBe("one two three four Give 15 mg");
+    await soon(() => marked(user)).toEqual([]);
+  }
   expect(remaining).toEqual([]);
   for (const user of [ann, ben]) expect(await complaintsOf(user)).toEqual([]);
 

@@ -14,6 +14,9 @@ const provider = new WebsocketProvider(peer, encodeURIComponent(page), doc, { di
 const editor = new Editor({
   element,
   editable: false,
+  // Otherwise a tab with old code would erase the content of extensions that are added later.
+  enableContentCheck: true,
+  onContentError: () => element.before("Reload the page to edit it."),
   extensions: [
     StarterKit.configure({ undoRedo: false, trailingNode: false }),
     Collaboration.configure({ document: doc }),

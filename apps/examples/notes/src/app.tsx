@@ -3,12 +3,10 @@ import type { ClientError } from "@yarrow/client";
 import { NotebookPen } from "lucide-react";
 import { useState, useSyncExternalStore } from "react";
 import type { MouseEvent, ReactNode } from "react";
-import { useConflicts } from "./conflicts.tsx";
 import { useDocument, useLive } from "./hooks.ts";
 import { Login } from "./login.tsx";
 import { nameInUrl, onUrlChange, titleOf } from "./names.ts";
 import { Note } from "./note.tsx";
-import type { NoteProps } from "./note.tsx";
 import { RequestError } from "./requests.ts";
 import { useSession } from "./session.ts";
 import { Sidebar } from "./sidebar.tsx";
@@ -17,7 +15,6 @@ export function App(): ReactNode {
   const name = useSyncExternalStore(onUrlChange, nameInUrl);
   const { user, list } = useSession();
   const { error } = useLive(list);
-  const [conflicts, reloadConflicts] = useConflicts();
   /** The error that the user has answered by logging in again. It stays in the state until the client retries. */
   const [answered, setAnswered] = useState<ClientError>();
   const hasExpired = error !== answered && error?.cause instanceof RequestError && error.cause.status === 401;
@@ -28,9 +25,9 @@ export function App(): ReactNode {
         <a className="skip" href="#note" onClick={skipToNote}>
           Skip to the note
         </a>
-        <Sidebar current={name} conflicts={conflicts} />
+        <Sidebar current={name} />
         {name ? (
-          <OpenNote name={name} conflicts={conflicts} onConflicts={reloadConflicts} />
+          <OpenNote name={name} />
         ) : (
           <main className="empty" tabIndex={-1}>
             <NotebookPen />
@@ -48,9 +45,9 @@ export function App(): ReactNode {
 }
 
 /** The key is the document and not its name, so that a rename leaves the editor and its cursor alone. */
-function OpenNote({ name, ...rest }: { name: string } & Omit<NoteProps, "note">): ReactNode {
+function OpenNote({ name }: { name: string }): ReactNode {
   const note = useDocument(name);
-  return note ? <Note key={note.doc.guid} note={note} {...rest} /> : <main />;
+  return note ? <Note key={note.doc.guid} note={note} /> : <main />;
 }
 
 function skipToNote(event: MouseEvent): void {

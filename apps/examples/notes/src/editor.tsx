@@ -47,6 +47,9 @@ export function TextEditor({ note, doc, provider, label = "Text of the note", ed
         pictures(client, note, setProblem),
       ],
       editable,
+      // Otherwise a tab with old code would erase the content of extensions that are added later.
+      enableContentCheck: true,
+      onContentError: () => setProblem("This note has content that needs a newer editor. Reload the page to edit it."),
       editorProps: { attributes: { role: "textbox", "aria-label": label, "aria-multiline": "true" } },
       onCreate: ({ editor: created }) => {
         if (editable && created.isEmpty) created.commands.focus();

@@ -4,7 +4,6 @@ import { ChevronLeft, Copy, Download, Ellipsis, History, PenLine, SpellCheck, Tr
 import { useEffect, useEffectEvent, useRef, useState } from "react";
 import type { ReactNode, RefObject } from "react";
 import { ConflictBanners } from "./conflicts.tsx";
-import type { Conflict } from "./conflicts.tsx";
 import { Dialog, IconButton, Problem } from "./controls.tsx";
 import type { Question } from "./controls.tsx";
 import { TextEditor } from "./editor.tsx";
@@ -19,13 +18,7 @@ import { ReviewPanel, useReview } from "./review.tsx";
 import { useSession } from "./session.ts";
 import { Status } from "./status.tsx";
 
-export interface NoteProps {
-  readonly note: ClientDocument;
-  readonly conflicts: readonly Conflict[];
-  readonly onConflicts: () => void;
-}
-
-export function Note({ note, conflicts, onConflicts }: NoteProps): ReactNode {
+export function Note({ note }: { note: ClientDocument }): ReactNode {
   const state = useLive(note);
   const isEmpty = useIsEmpty(note);
   const isMissing = state.loaded && isEmpty;
@@ -72,7 +65,7 @@ export function Note({ note, conflicts, onConflicts }: NoteProps): ReactNode {
       </header>
       <article>
         <Problem>{problemOf(state)}</Problem>
-        {!version && <ConflictBanners note={note} conflicts={conflicts} onChanged={onConflicts} />}
+        {!version && <ConflictBanners note={note} />}
         {version && (
           <VersionView key={version.id} {...{ note, version, authors }} onClose={() => setVersion(undefined)} />
         )}

@@ -7,7 +7,6 @@ import { Dialog, IconButton, Problem, Time } from "./controls.tsx";
 import type { Question } from "./controls.tsx";
 import { useLive } from "./hooks.ts";
 import { ConflictLinks } from "./conflicts.tsx";
-import type { Conflict } from "./conflicts.tsx";
 import { linkTo, titleOf } from "./names.ts";
 import { newNote } from "./note-actions.ts";
 import { Avatar } from "./people.tsx";
@@ -18,13 +17,7 @@ import type { Session } from "./session.ts";
 /** Older notes are found by searching. */
 const LISTED_MAX = 200;
 
-export function Sidebar({
-  current,
-  conflicts,
-}: {
-  current: string | undefined;
-  conflicts: readonly Conflict[];
-}): ReactNode {
+export function Sidebar({ current }: { current: string | undefined }): ReactNode {
   const session = useSession();
   const { documents, connection, error } = useLive(session.list);
   const [words, setWords] = useState("");
@@ -62,7 +55,7 @@ export function Sidebar({
       <nav aria-label="Notes">
         {words.trim() === "" ? (
           <>
-            <ConflictLinks conflicts={conflicts} />
+            <ConflictLinks />
             <Recent documents={documents} current={current} />
           </>
         ) : (

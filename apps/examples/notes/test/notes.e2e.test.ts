@@ -332,6 +332,24 @@ test("[CNF9] a user learns that an edit has hidden their offline typing, and put
   await Promise.all([open(ann, "Welcome"), open(ben, "Welcome")]);
 });
 
+test("[WEB391] two users who have changed one word choose between their words with one click", async () => {
+  await press(ben, "New note");
+  await answer(ben, "Dose");
+  await ben.append("Give 10");
+  await open(ann, "Dose");
+  await soon(ann.text).toBe("Give 10");
+  await ben.setOffline(true);
+  await ben.append("0");
+  await ann.append("5");
+  await soon(() => status(ann)).toMatch(/^Saved/);
+  await ben.setOffline(false);
+  for (const user of [ann, ben]) await soon(() => conflictOf(user)).toMatch(/^Two people changed one word.*Ann: 105/);
+  await press(ann, "Ben: 100");
+  for (const user of [ann, ben])
+    await soon(async () => [await user.text(), await conflictOf(user)]).toEqual(["Give 100", ""]);
+  await Promise.all([open(ann, "Welcome"), open(ben, "Welcome")]);
+});
+
 test("two users edit together with cursors behind a proxy that refuses WebSockets and buffers responses", async () => {
   const users = await Promise.all([visit(browser, url, {}, "filtering"), visit(browser, url, {}, "filtering")]);
   onTestFinished(async () => void (await Promise.all(users.map((user) => user.close()))));
