@@ -6,6 +6,7 @@ import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { addFile, uploads } from "../../src/files.ts";
 import { filesOf } from "../../src/files/client-files.ts";
+import { SMALL_FILE_BYTES } from "../../src/files/limits.ts";
 import { outbox } from "../../src/outbox.ts";
 import { startClient } from "../clients.ts";
 import { authorize, goOffline, intercept, loadPumps, put, stored } from "../collection/collections.ts";
@@ -143,4 +144,25 @@ it("[ATT372] a file goes to both names that two sites have given its record", as
   await uploads(client).saved();
   for (const name of names)
     expect([await stored(peers[0], name), await idsOf(peers[0], name)]).toEqual([{ hours: 1, photo: id }, [id]]);
+});
+
+it("[ATT92] a large file that a patch moves during its upload is not continued at the earlier record", async () => {
+  const peer = await startPeer({ authorize, query: false });
+  await put(peer, NAME, { hours: 1 });
+  const { client, pumps } = await loadPumps([peer]);
+  const [created, moved] = [Promise.withResolvers(), Promise.withResolvers()];
+  intercept(async (url, _, send) => {
+    const response = await send();
+    if (!url.includes("/uploads/")) return response;
+    created.resolve();
+    return moved.promise.then(() => response);
+  });
+  const id = addFile(client, NAME, new Blob([new Uint8Array(2 * SMALL_FILE_BYTES)]));
+  await created.promise;
+  await peer.rename(NAME, "archive/1");
+  await until(() => pumps.state.records.length === 0);
+  await pumps.patch(NAME, { photo: id });
+  moved.resolve();
+  await outbox(client).saved();
+  expect(await idsOf(peer, NAME)).toEqual([id]);
 });
