@@ -89,12 +89,17 @@ export class PartSender {
     this.#interrupted = undefined;
     const bytes = new TextEncoder().encode(transfer.text);
     for (let misdirected = 0; ;) {
+      const canShrink = this.#partBytes > BODY_PART_BYTES_MIN;
       try {
-        const answer = await this.#sendPart(path, call, transfer, bytes);
-        if (answer) return answer;
+        const answer = await this.#sendPart(path, { ...call, canShrink }, transfer, bytes);
+        if (answer) return { ...answer, chunks: this.#resumable(transfer, answer.chunks) };
         misdirected = 0;
       } catch (failure) {
         const { status, reply } = failure as RequestError;
+        if (canShrink && reply?.expired) {
+          this.#partBytes = BODY_PART_BYTES_MIN;
+          continue;
+        }
         const hasBegun = transfer.upload !== undefined;
         if (hasBegun && status === STATUS_MISDIRECTED && !reply?.code) {
           if (misdirected++ < transfer.repeatsMax) continue;
@@ -105,6 +110,16 @@ export class PartSender {
         if (hasBegun && status !== STATUS_PARTS_LOST) this.#interrupted = transfer;
         throw failure;
       }
+    }
+  }
+
+  /** The peer repeats an answer that was cut off if it gets the last part again. */
+  async *#resumable(transfer: Transfer, chunks: Answer["chunks"]): Answer["chunks"] {
+    try {
+      yield* chunks;
+    } catch (failure) {
+      this.#interrupted = transfer;
+      throw failure;
     }
   }
 
@@ -128,7 +143,9 @@ export class PartSender {
     transfer.upload = receipt.upload;
     transfer.offset += body.length;
     const fitting = Math.floor((body.length * BODY_PART_MS) / (performance.now() - startedAt + 1));
-    if (upload) this.#partBytes = Math.max(BODY_PART_BYTES_MIN, Math.min(fitting, BODY_PART_BYTES_MAX));
+    // The first part may have fitted into a buffer, so it can only show that the line is slow.
+    const largest = upload ? BODY_PART_BYTES_MAX : this.#partBytes;
+    this.#partBytes = Math.max(BODY_PART_BYTES_MIN, Math.min(fitting, largest));
     return undefined;
   }
 }

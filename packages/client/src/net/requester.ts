@@ -27,6 +27,8 @@ export interface Call extends RequestInit {
   readonly body?: string | Uint8Array<ArrayBuffer>;
   /** How long the body may take to reach a live peer, if the caller can go on with a smaller one. */
   readonly uploadMsMax?: number;
+  /** The caller repeats the request with a smaller body if its token expires, because the next one may not last either. */
+  readonly canShrink?: boolean;
   /** The answer may take long to arrive in full. After a timeout, that is assumed of any answer. */
   readonly isLarge?: boolean;
 }
@@ -128,7 +130,9 @@ export class Requester {
           if (!DENIED.includes(refusal.status!)) throw error;
         }
       }
-      if (token.rejected() && isFirst) continue;
+      const mayRepeat = token.rejected() && isFirst;
+      if (call.canShrink && refusal.reply?.expired) throw refusal;
+      if (mayRepeat) continue;
       if (!refusal.reply?.expired || !mayWait) throw refusal;
       await this.#token.pause();
       pauses++;

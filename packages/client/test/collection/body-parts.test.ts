@@ -27,7 +27,7 @@ describe("a device", () => {
     vi.stubGlobal("fetch", (url, init) => {
       if (!url.includes("/documents?") || init.body.length < 100) return send(url, init);
       sizes.push(init.body.length);
-      return route({ url, number: sizes.length, send: (to = url) => send(to, init) });
+      return route({ url, number: sizes.length, size: init.body.length, send: (to = url) => send(to, init) });
     });
     onTestFinished(() => void vi.unstubAllGlobals());
     await pumps.patch("pumps/1", { text: TEXT });
@@ -61,6 +61,31 @@ describe("a device", () => {
     const peer = await startPeer({ authorize });
     const { sizes, sent } = await save(peer, (request) => (request.number === 3 ? fail(request) : request.send()));
     expect((sent - sizes[2]) / BODY_BYTES).toBeCloseTo(1, 2);
+  });
+
+  it.for([
+    ["lost", () => Promise.reject(new TypeError("fetch failed"))],
+    [
+      "cut off",
+      () => new Response(new ReadableStream({ pull: (stream) => stream.error(new TypeError("terminated")) })),
+    ],
+  ])("[COL405] repeats only the last part if the answer is %s", async ([, fail]) => {
+    const peer = await startPeer({ authorize });
+    const failOnce = vi.fn((response) => response).mockImplementationOnce(fail);
+    const { sent } = await save(peer, async ({ send }) => {
+      const response = await send();
+      return response.status === 200 ? failOnce(response) : response;
+    });
+    expect(failOnce).toHaveBeenCalledTimes(2);
+    expect(sent).toBeLessThan(BODY_BYTES + BODY_PART_BYTES_MAX + 1_000);
+  });
+
+  it("[COL402] makes a part smaller that outlasts every token", async () => {
+    const peer = await startPeer({ authorize });
+    const expire = () => Response.json({ error: "expired", expired: true }, { status: 401 });
+    const route = ({ size, send }) => (size > BODY_PART_BYTES_MIN ? expire() : send());
+    const { sizes } = await save(peer, route, { token: () => "ann" });
+    expect(sizes.some((size) => size > BODY_PART_BYTES_MIN)).toBe(true);
   });
 
   it("[COL403] resumes a large write although the user patches another record after each failure", async () => {
@@ -117,7 +142,7 @@ describe("a device", () => {
     it("[COL401] sends the body whole once a part has reached another peer", async () => {
       const { peer, misdirect } = await startBalanced();
       const { sizes } = await save(peer, ({ url, send }) => send(url.includes("upload=") ? misdirect(url) : url));
-      expect(sizes).toEqual([BODY_PART_BYTES_MIN, BODY_PART_BYTES, expect.closeTo(BODY_BYTES, -3)]);
+      expect(sizes).toEqual([BODY_PART_BYTES_MIN, expect.any(Number), expect.closeTo(BODY_BYTES, -3)]);
     });
 
     it("[COL401] repeats such parts instead if the whole body is too large for the proxy", async () => {
@@ -174,8 +199,42 @@ describe("a peer", () => {
   it("[COL351] applies a body once, at its last part, and then frees its memory", async () => {
     const { peer, finish, heldBytes } = await start();
     expect([await stored(peer, "pumps/1"), heldBytes() > 0]).toEqual([undefined, true]);
-    expect([await finish(), await finish()]).toEqual([200, 410]);
+    expect(await finish()).toBe(200);
     expect([await stored(peer, "pumps/1"), heldBytes()]).toEqual([{ hours: 1 }, 0]);
+  });
+
+  it("[COL405] repeats its reply to a complete body, but only for the same user and prefix", async () => {
+    const { peer, send, upload, finish } = await start();
+    const last = { upload, offset: 10 };
+    const reply = await send(last, body.slice(10));
+    await peer.delete("pumps/1");
+    expect(await send(last, body.slice(10))).toEqual(reply);
+    expect(await stored(peer, "pumps/1")).toBeUndefined();
+    expect([await finish("ben"), (await send({ ...last, prefix: "other/" }, body.slice(10))).status]).toEqual([
+      410, 410,
+    ]);
+  });
+
+  it("[COL405] keeps a complete body whose request is cut off before its reply", async () => {
+    const cut = Promise.withResolvers();
+    const line = new AbortController();
+    // The write asks for its own name once the body is complete.
+    const cutting = async (asked) => {
+      if (asked.name && !line.signal.aborted) {
+        const closed = once(asked.request.socket, "close");
+        line.abort();
+        cut.resolve(await closed);
+      }
+      return authorize(asked);
+    };
+    const { peer, upload, finish } = await start({ authorize: cutting });
+    const params = new URLSearchParams({ prefix: "pumps/", length: body.length, upload, offset: 10 });
+    const headers = { "content-type": "application/json", authorization: "Bearer ann" };
+    const init = { method: "POST", headers, body: body.slice(10), signal: line.signal };
+    await expect(fetch(`${peer.url.replace("ws", "http")}/documents?${params}`, init)).rejects.toThrow("aborted");
+    await cut.promise;
+    await expect.poll(() => finish()).toBe(200);
+    expect(await stored(peer, "pumps/1")).toEqual({ hours: 1 });
   });
 
   it("[COL351] applies nothing for another user or after the grant's end, and keeps the body for a new token", async () => {

@@ -44,6 +44,9 @@ export const GRANTED_CREDENTIALS_MAX = 20_000;
 
 /** How long a peer keeps the parts of a request body while no further byte of it arrives. */
 export const BODY_PARTS_IDLE_MS = 120_000;
+/** The replies to such bodies that a thread keeps for the same time, and the size of each. */
+export const KEPT_REPLIES_MAX = 256;
+export const KEPT_REPLY_BYTES_MAX = 32_768;
 
 /** Default per-user limits: concurrent sessions, and documents created per hour. */
 export const USER_SESSIONS_MAX = 1_000;

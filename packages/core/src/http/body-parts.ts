@@ -6,33 +6,53 @@
  * 1. Parts are only kept in memory. Nothing is applied unless the request with the last part is authorized.
  * 2. A body belongs to one user, and counts against their share of the upload budget.
  * 3. A part may be repeated, because bytes that the peer already has are skipped.
- * 4. A body is handled by one request at a time. It is kept afterwards only if that request needs a new token.
+ * 4. A body is handled by one request at a time. It is kept afterwards only if that request needs a new token, or was
+ *    cut off before it had a result.
+ * 5. A short reply is kept in place of its body, so that a sender who has missed it repeats only the last part.
  */
 import { hash, randomUUID } from "node:crypto";
 import { unlessAborted } from "../base/concurrency/unless-aborted.ts";
-import { BODY_PARTS_IDLE_MS } from "../base/limits.ts";
+import { BODY_PARTS_IDLE_MS, KEPT_REPLIES_MAX, KEPT_REPLY_BYTES_MAX } from "../base/limits.ts";
 import { UPLOAD_SMALL_BYTES, uploads } from "../base/memory/upload-budget.ts";
 import type { Upload } from "../base/memory/upload-budget.ts";
 import { HttpError } from "./error-reply.ts";
+import type { Reply } from "./reply.ts";
 
 export interface Part {
   readonly length: number;
   readonly offset: number;
   /** Undefined for the first part. */
   readonly upload: string | undefined;
+  /** The prefix for which the request is authorized. */
+  readonly prefix: string | undefined;
   /** The peer that has received the request. */
   readonly peerId: string;
 }
 
+interface KeptReply {
+  readonly user: string;
+  readonly prefix: string | undefined;
+  readonly reply: Reply;
+  readonly timer: NodeJS.Timeout;
+}
+
 /** The bodies that wait for a further request, at all peers of this thread. */
 const waiting = new Map<string, PartialBody>();
+/** Invariant 5. By the id of the body, oldest first. */
+const replies = new Map<string, KeptReply>();
 
 /** Returns undefined if the request has its whole body. `query` has been validated. */
 export function partOf(query: unknown, peerId: string): Part | undefined {
-  const { length, offset, upload } = query as Partial<Part>;
-  if (length !== undefined) return { length, offset: offset ?? 0, upload, peerId };
+  const { length, offset, upload, prefix } = query as Partial<Part>;
+  if (length !== undefined) return { length, offset: offset ?? 0, upload, prefix, peerId };
   if (offset !== undefined || upload !== undefined) throw new HttpError(400, "length is missing");
   return undefined;
+}
+
+/** The reply to a body that was complete before this part. */
+export function earlierReply({ upload = "", prefix }: Part, user: string): Reply | undefined {
+  const kept = replies.get(upload);
+  return kept?.user === user && kept.prefix === prefix ? kept.reply : undefined;
 }
 
 /** The body that a part begins or continues. */
@@ -94,11 +114,16 @@ export class PartialBody {
     waiting.set(this.id, this);
   }
 
-  /** Invariant 4. Gives the complete body to the request whose response has this status. */
-  claim(status: Promise<number>): void {
+  /** Invariants 4 and 5. Gives the complete body to the request that will have this reply. */
+  claim(pending: Promise<Reply>, prefix: string | undefined, signal: AbortSignal): void {
     this.#upload.complete();
     if (!waiting.delete(this.id)) throw lostParts();
-    void status.then((code) => (code === 401 && !this.#isDiscarded ? this.keep() : this.discard()));
+    void pending.then((reply) => {
+      const isUnfinished = reply.status === 401 || (signal.aborted && reply.status !== 200);
+      if (isUnfinished && !this.#isDiscarded) return this.keep();
+      this.discard();
+      keepReply(this.id, { user: this.user, prefix, reply });
+    });
   }
 
   discard(): void {
@@ -114,6 +139,19 @@ export class PartialBody {
     this.#pause?.resolve();
     this.#pause = undefined;
   }
+}
+
+function keepReply(id: string, kept: Omit<KeptReply, "timer">): void {
+  const { status, body } = kept.reply;
+  if (status !== 200 || !(typeof body === "string" || body instanceof Uint8Array)) return;
+  if (body.length > KEPT_REPLY_BYTES_MAX) return;
+  if (replies.size === KEPT_REPLIES_MAX) forgetReply(replies.keys().next().value!);
+  replies.set(id, { ...kept, timer: setTimeout(forgetReply, BODY_PARTS_IDLE_MS, id).unref() });
+}
+
+function forgetReply(id: string): void {
+  clearTimeout(replies.get(id)?.timer);
+  replies.delete(id);
 }
 
 function lostParts(): HttpError {

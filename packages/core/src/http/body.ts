@@ -8,7 +8,7 @@ import { unlessAborted } from "../base/concurrency/unless-aborted.ts";
 import { UPLOAD_SMALL_BYTES, uploads } from "../base/memory/upload-budget.ts";
 import type { UploadRefusal } from "../base/memory/upload-budget.ts";
 import { parseContentType } from "../base/text/content-type.ts";
-import { bodyFor } from "./body-parts.ts";
+import { bodyFor, earlierReply } from "./body-parts.ts";
 import type { Part } from "./body-parts.ts";
 import { HttpError, jsonReply } from "./error-reply.ts";
 import type { HttpRequest } from "./guard.ts";
@@ -27,8 +27,8 @@ export interface Sender {
 }
 
 export interface ReceivedPart extends Part {
-  /** The status of the response to its request. */
-  readonly status: Promise<number>;
+  /** The response to its request. */
+  readonly reply: Promise<Reply>;
 }
 
 const [QUOTE, BACKSLASH, COMMA, BRACKET, BRACE] = Buffer.from('"\\,[{');
@@ -235,25 +235,27 @@ async function readPart(
   received: (bytes: number) => void,
 ): Promise<Uint8Array | Reply> {
   if (part.length > bytesMax) throw tooLarge();
-  const body = bodyFor(part, sender.user);
+  const earlier = earlierReply(part, sender.user);
+  const body = earlier === undefined ? bodyFor(part, sender.user) : undefined;
   let position = part.offset;
   try {
     // The body has its own place in the budget, so the request needs none.
     for await (const chunk of chunksWithinBudget(request, sender, signal, 0)) {
       received(chunk.length);
-      await body.add(position, chunk, signal);
+      await body?.add(position, chunk, signal);
       position += chunk.length;
     }
     checkLength(request, position - part.offset);
   } catch (error) {
     // The sender cannot continue a body whose name it has not learned.
-    if (part.upload === undefined) body.discard();
+    if (part.upload === undefined) body?.discard();
     signal.throwIfAborted();
     throw error instanceof HttpError ? error : cutOff();
   }
+  if (body === undefined) return earlier!;
   if (part.upload === undefined) body.keep();
   if (position < part.length) return jsonReply(202, { upload: body.id });
-  body.claim(part.status);
+  body.claim(part.reply, part.prefix, signal);
   return join(body.chunks, part.length);
 }
 

@@ -72,8 +72,8 @@ interface Exchange {
   readonly api: Api;
   readonly access: RequestAccess;
   readonly progress: LatestProgress;
-  /** Resolves to the status of the reply when that is ready. */
-  readonly handled: Promise<number>;
+  /** Resolves when the reply is ready. */
+  readonly handled: Promise<Reply>;
 }
 
 const OPERATION_OF = new Map<unknown, Operation>(
@@ -92,7 +92,7 @@ const REVOKED_DURING_WRITE = "Access was revoked during this request. Its change
 
 /** The caller must abort `done` when the response has been sent or the client has disconnected. */
 export async function respond(request: HttpRequest, guard: Guard, api: Api, done: AbortSignal): Promise<Reply> {
-  const { promise: handled, resolve } = Promise.withResolvers<number>();
+  const { promise: handled, resolve } = Promise.withResolvers<Reply>();
   const access = new RequestAccess(guard, done);
   const { path, space } = withoutSpace(api, request.method, request.path);
   const isTus = path.startsWith(TUS_PATH);
@@ -103,7 +103,7 @@ export async function respond(request: HttpRequest, guard: Guard, api: Api, done
   const reply = await dispatch(exchange, target.path, space).catch((error: unknown) =>
     errorReply(error, describe(exchange, error)),
   );
-  resolve(reply.status);
+  resolve(reply);
   const cors = guard.corsHeaders?.(request) ?? {};
   const headers = { "cache-control": "no-store", ...(isTus ? tusHeaders(cors) : cors), ...reply.headers };
   return new Reply(reply.status, headers, reply.body);
@@ -216,7 +216,7 @@ async function prepare(
   const part = route.body?.takesParts && partOf(query, sources.peer.peerId);
   if (takesNoBody(route, request)) await refuseBody(request, signal, sender);
   const body = await (early ??
-    readBody(request, route.body, signal, countBytes, sender, part && { ...part, status: handled }));
+    readBody(request, route.body, signal, countBytes, sender, part && { ...part, reply: handled }));
   if (body instanceof Reply) return body;
   // Status, health and metrics read nothing that is unsynced, and must answer while the disk hangs.
   if (route.right !== "observe") await sources.synced();
