@@ -32,7 +32,7 @@ export function encodeState(doc: Y.Doc, stateVector?: Uint8Array): EncodedState 
 /** Yjs joins neighbouring values into one item, and the others may be earlier work. */
 function substituteFor(content: Y.Item["content"]): Y.Item["content"] {
   if (!(content instanceof Y.ContentAny)) return new Y.ContentDeleted(content.getLength());
-  return new Y.ContentAny(content.arr.map((value) => (isEncodable(new Y.ContentAny([value])) ? value : null)));
+  return new Y.ContentAny(content.arr.map((value: unknown) => (isEncodable(new Y.ContentAny([value])) ? value : null)));
 }
 
 function isEncodable(content: Y.Item["content"]): boolean {

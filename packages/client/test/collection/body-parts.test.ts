@@ -71,7 +71,7 @@ describe("a device", () => {
     ],
   ])("[COL405] repeats only the last part if the answer is %s", async ([, fail]) => {
     const peer = await startPeer({ authorize });
-    const failOnce = vi.fn((response) => response).mockImplementationOnce(fail);
+    const failOnce = vi.fn<(response: Response) => unknown>((response) => response).mockImplementationOnce(fail);
     const { sent } = await save(peer, async ({ send }) => {
       const response = await send();
       return response.status === 200 ? failOnce(response) : response;
@@ -220,7 +220,7 @@ describe("a peer", () => {
     const line = new AbortController();
     // The write asks for its own name once the body is complete.
     const cutting = async (asked) => {
-      if (asked.name && !line.signal.aborted) {
+      if (asked.prefix === undefined && !line.signal.aborted) {
         const closed = once(asked.request.socket, "close");
         line.abort();
         cut.resolve(await closed);

@@ -60,10 +60,11 @@ describe("a site that lacks the end of the name's earlier document", () => {
     const before = startClient({ peers: [shop.url], offline });
     const first = before.open(NAME);
     await until(() => first.state.connection === "connected");
+    textOf(first).insert(3, "er");
     before.close();
     const note = startClient({ peers: [office.url], offline }).open(NAME);
     await until(() => isTurnedAway(note));
-    expect([await storedText(office, NAME), read(note)]).toEqual(["old", "new"]);
+    expect([await storedText(office, NAME), read(note)]).toEqual(["old", "newer"]);
   });
 
   it("[INC120] [WEB360] turns away a document that has the new record from a list", async () => {

@@ -30,7 +30,7 @@ export function withoutEcho(batch: readonly Step[], rows: ReadonlyMap<string, Ro
     const row = rows.get(name);
     // A row that the device has merged may name hidden content as deleted.
     const isUsable = row?.state && row.digest !== NO_DIGEST && isSameDocument(row, sealed);
-    const state = mergeStates([isUsable ? row.state! : sealed.state, sealed.update]);
+    const state = mergeStates([isUsable ? row.state : sealed.state, sealed.update]);
     const { vector, deletes } = extentOf(state);
     if (vector.length + deletes.length > EXTENT_BYTES_MAX) continue;
     const known = { digest: NO_DIGEST, extent: { vector: toBase64(vector), deletes: toBase64(deletes) } };
