@@ -41,6 +41,8 @@ export class SharedOutbox extends Store<OutboxState> {
   readonly #sources: readonly UnsentSource[];
   readonly #timer: ReturnType<typeof setInterval>;
   #items: readonly OutboxItem[] = [];
+  /** What the page gets of them, which it may sort or change. */
+  #copies: readonly OutboxItem[] = [];
   /** For each source that could not be read at the last refresh, whether its store may exist. */
   readonly #exists = new Map<UnsentSource, boolean>();
   readonly #unreadable = clientError("storage", "the offline store cannot be read, and may hold unsent work");
@@ -126,10 +128,14 @@ export class SharedOutbox extends Store<OutboxState> {
 
   #listItems(): OutboxItem[] {
     const { document, record, file } = this.#byKind;
-    const others = [...document.items(), ...record.items()];
+    const documents = document.items();
+    const others = documents.concat(record.items());
     const areAllKnown = document.isComplete && this.#sources.every((source) => source.isLoaded && !source.unreadable);
-    file.noteOtherWork(areAllKnown ? new Set(others.map(({ name }) => name)) : undefined);
-    return [...others, ...file.items()];
+    const documentNames = new Set(documents.map(({ name }) => name));
+    const fileNames = file.items().map(({ name }) => name);
+    const busy = fileNames.filter((name) => documentNames.has(name) || record.has(name));
+    file.noteOtherWork(areAllKnown ? new Set(busy) : undefined);
+    return others.concat(file.items());
   }
 
   #publish(): void {
@@ -144,14 +150,14 @@ export class SharedOutbox extends Store<OutboxState> {
     this.finalError = items.find((item) => item.error && !this.#byKind.record.isRetrying(item))?.error;
     const isSame =
       items.length === earlier.length &&
-      items.every((item, at) => FIELDS.every((field) => item[field] === earlier[at]![field]));
+      items.every((item, at) => item === earlier[at] || FIELDS.every((field) => item[field] === earlier[at]![field]));
+    if (!isSame) this.#copies = items.map((item, at) => (item === earlier[at] ? this.#copies[at]! : { ...item }));
     const loaded = this.#persisted !== undefined && this.#sources.every(({ isLoaded }) => isLoaded);
     const isEmpty = !items.length && this.#byKind.document.isComplete && !this.#byKind.file.isExpecting;
     this.set({
       loaded,
       saved: loaded && isEmpty && this.#sources.every((source) => !source.unreadable || this.#exists.has(source)),
-      // The page may sort or change what it gets.
-      items: isSame ? this.state.items : items.map((item) => ({ ...item })),
+      items: isSame ? this.state.items : this.#copies.slice(),
       persisted: !!this.#persisted,
     });
     this.emit("checked");
