@@ -25,7 +25,7 @@ const PAGE = `${OPEN_LIST}
     list.subscribe(({ storage }) => storageStates.add(storage));
   });`;
 
-/** To the store, a worker is another tab. It stops in the middle of a write, until the site answers its request. */
+/** To the store, a worker is another tab. It stops with open writes of its queue and rows, until the site answers. */
 const STOPPING_WORKER = `${OPEN_LIST}
   function stop() {
     const request = new XMLHttpRequest();
@@ -33,16 +33,23 @@ const STOPPING_WORKER = `${OPEN_LIST}
     request.send();
   }
 
-  void ready.then(async () => {
-    await list.patch("forms/2", { by: "worker" });
-    const { transaction } = IDBDatabase.prototype;
-    IDBDatabase.prototype.transaction = function (names, mode, options) {
-      const started = transaction.call(this, names, mode, options);
-      if (mode !== "readwrite" || !this.name.endsWith("records")) return started;
-      IDBDatabase.prototype.transaction = transaction;
-      started.objectStore(names[0]).get(0).onsuccess = stop;
-      return started;
+  const { transaction } = IDBDatabase.prototype;
+  let records;
+  let isDue = false;
+  IDBDatabase.prototype.transaction = function (names, mode, options) {
+    const started = transaction.call(this, names, mode, options);
+    if (this.name.endsWith("records")) records = this;
+    if (!isDue || mode !== "readwrite" || !this.name.endsWith("queue")) return started;
+    isDue = false;
+    started.objectStore(names[0]).get(0).onsuccess = () => {
+      transaction.call(records, [...records.objectStoreNames], "readwrite").objectStore("rows").get(0);
+      stop();
     };
+    return started;
+  };
+  void ready.then(() => {
+    isDue = true;
+    return list.patch("forms/2", { by: "worker" });
   });`;
 
 /** Each calls `save` and leaves the page. */
