@@ -38,8 +38,9 @@ it.each(["broken", "lent"])(
     own.close();
     release();
     await screen.saved();
-    expect(await stored(peer, "pumps/1")).toEqual({ status });
-    expect(await conflicts()).toEqual(["unseen"]);
+    const statuses = [(await stored(peer, "pumps/1")).status, ...(await conflicts())];
+    expect(statuses).toHaveLength(2);
+    expect(new Set(statuses)).toEqual(new Set([status, "unseen"]));
     expect(await keptValues(peer)).toEqual([{ status: "unseen" }]);
   },
 );

@@ -295,7 +295,7 @@ describe("the daily check", () => {
   });
 });
 
-it("[COL40] an early patch does not silently replace the later one of another tab", async () => {
+it("[COL40] a patch without a base does not silently replace the later one of another tab", async () => {
   const { peer, offline } = await startSite([1]);
   const { pumps: first } = await loadPumps([peer], { offline, where: OPEN });
   const wire = await Wire.to(peer);

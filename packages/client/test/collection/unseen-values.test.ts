@@ -14,7 +14,7 @@ const BEFORE = {
 const PATCH = { note: "Fine", same: 1, gone: null, parts: [{ id: 3 }], site: { deck: 3 }, added: true };
 const AFTER = { note: "Fine!", same: 1, parts: [{ id: 3 }], site: { deck: 3, ship: "A" }, added: true };
 
-it("[COL24] an early patch wins, and what it has replaced unseen can be restored", LONG, async () => {
+it("[COL24] a patch without a base wins, and what it has replaced unseen can be restored", LONG, async () => {
   const peer = await startPeer({ authorize });
   await put(peer, "pumps/shared", BEFORE);
   await peer.write("pumps/plain", BEFORE, { format: "json", root: "data" });

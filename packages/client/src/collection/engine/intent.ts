@@ -19,7 +19,9 @@ export function patchCall(engine: Engine, caller: Caller, name: string, patch: o
   const call = { ...newCall(engine, caller, name), patch };
   // Patches that have begun without a base stay so, even if a row has arrived below them.
   if (planPatch(known, feed.reach === "offline") === "row" && (view.isBound || !patches.length)) {
-    const mode = !rows.isFollowed(name) && feed.reach !== "connected" ? "forced" : undefined;
+    const isStale = !rows.isFollowed(name) && feed.reach !== "connected";
+    const isBorrowed = caller.expectsAnswerFor(name) && caller.sightOf(name) !== "record";
+    const mode = isStale || isBorrowed ? "forced" : undefined;
     return { ...call, base: view.base, shown: namedPart(view.value!, patch), mode, isUnlisted: !engine.isListed(name) };
   }
   const seen = known === "record" ? view.value! : withPatches({}, patches);
