@@ -345,7 +345,7 @@ describe("the offline store", () => {
     const unsent = async () => {
       const notes = (await inJournal(offline, (calls) => calls.getAll())).flat();
       const folded = await inQueue(offline, (entries) => entries.getAllKeys(["", []]));
-      return [...new Set([...notes.map(({ name }) => name), ...folded])].sort();
+      return [...new Set([...notes.map(({ name }) => name), ...folded])].sort((one, other) => one.localeCompare(other));
     };
     const results = await Promise.allSettled([pumps.patch("pumps/3", OPEN), stock.patch("stock/seals", { sold: 1 })]);
     expect([results.map(({ reason }) => reason?.code), await unsent()]).toEqual([["storage", "storage"], []]);

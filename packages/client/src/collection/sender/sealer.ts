@@ -105,7 +105,7 @@ export class Sealer {
         writer,
         isPrompt: ({ order, madeAt = 0 }) =>
           order > this.#delayedOrder && Math.abs(environment.now() - madeAt) < PROMPT_ANSWER_MS,
-        newWriter: environment.newWriter,
+        newWriter: () => environment.newWriter(),
       });
     } catch (error) {
       const refusal = refusalOf(error);
