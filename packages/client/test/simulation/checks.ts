@@ -5,17 +5,19 @@ import { wordsIn, wordsOf } from "./words.ts";
 
 const json = JSON.stringify;
 
-/** Whether the outbox item is never sent again: a change of an erased record, or a deletion that a peer has refused. */
-export function isFinal({ kind, error }): boolean {
-  return error?.code === "deleted" || (kind === "deletion" && ["denied", "invalid"].includes(error?.code));
+/** Whether the item is never sent again: a change of an erased record, or a refused deletion with the patches behind it. */
+export function isFinal({ ledger }, { device }, { kind, name, error }): boolean {
+  if (!["denied", "invalid"].includes(error?.code)) return error?.code === "deleted";
+  return kind === "deletion" || ledger.isBehindDeletion(device, name);
 }
 
 /** Check 1. The world must be calm, with all rights and no rule. */
 export async function checkChanges(world): Promise<void> {
   const { ledger, sites, tabs } = world;
   const items = tabs.flatMap((tab) => tab.unsentRecords);
-  for (const { name, error } of items.filter((item) => !isFinal(item)))
-    world.report("stuck", name, `stays in an outbox with the error ${error?.code}`);
+  for (const tab of tabs)
+    for (const { name, error } of tab.unsentRecords.filter((item) => !isFinal(world, tab, item)))
+      world.report("stuck", name, `stays in an outbox with the error ${error?.code}`);
   const kept = new Set(wordsOf([...(await sites.contents(0)), ...items]));
   for (const tab of tabs) {
     for (const { name } of tab.unsentRecords.filter(({ kind }) => kind === "document")) {

@@ -58,4 +58,12 @@ export const FILE_SCENES = {
     ["rename", { site: 1, target: "bills/2" }],
     ["join", { pauseMs: 6_000 }],
   ],
+  "a photo is picked for a record whose deletion was refused": [
+    "officePatch",
+    "open",
+    "demote",
+    "delete",
+    "pickPhoto",
+    "savePhoto",
+  ],
 };

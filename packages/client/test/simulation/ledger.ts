@@ -121,6 +121,16 @@ export class Ledger {
       for (const change of this.#of(tab.device, name)) if (!change.patch && change.isSent) change.mayBeUndone = true;
   }
 
+  /** Whether the device has deleted the name and then patched it, and no peer has saved anything of it since. */
+  isBehindDeletion(device, name): boolean {
+    const changes = this.#of(device, name).filter(({ isTyped, promise }) => !isTyped && promise !== "rejected");
+    const at = changes.findLastIndex(({ patch }) => !patch);
+    const later = changes.slice(at + 1);
+    const isOfDevice = (write) => write.tab.device === device && write.name === name && write.at >= changes[at].at;
+    const isSaved = ({ outcome, isDeletion, words }) => outcome === "saved" && (isDeletion || words.length > 0);
+    return at >= 0 && later.length > 0 && !this.writes.filter(isOfDevice).some(isSaved);
+  }
+
   /** The words that the device has tried to give back under this name, and that the rule has refused. */
   refusedReturns(device, name): string[] {
     const own = this.writes.filter((write) => write.tab.device === device && write.name === name);

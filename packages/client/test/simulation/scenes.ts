@@ -601,6 +601,15 @@ export const SCENES = {
     ["openDocument", ONLY_MARKS],
     ["restore", { site: 1, pauseMs: 20_000 }],
   ],
+  "a record is created again behind a deletion that is then refused": [
+    "officePatch",
+    "open",
+    "demote",
+    "offline",
+    "delete",
+    "patch",
+    "online",
+  ],
 };
 
 export function sceneOf(title, seed) {

@@ -218,7 +218,8 @@ class World {
     this.sites.hasRule = false;
     for (const { user } of this.devices) await this.sites.setRights(user);
     const deadline = now() + CALL_MS_MAX;
-    while (now() < deadline && !items().every(checks.isFinal)) await pass(1_000);
+    const isDone = (tab) => tab.unsentRecords.every((item) => checks.isFinal(this, tab, item));
+    while (now() < deadline && !this.tabs.every(isDone)) await pass(1_000);
     await this.calm();
   }
 
