@@ -10,7 +10,7 @@ import { deviceRecords, identifying } from "../../base/record-writers.ts";
 import type { RecordPatch, ShownRecord } from "../../base/record-writers.ts";
 import type { ClientInternals } from "../../document/internals.ts";
 import type { Call } from "../model/call.ts";
-import { sign } from "../model/pending.ts";
+import { inEffect, sign } from "../model/pending.ts";
 import { writersOf } from "../updates.ts";
 import type { Engine } from "./engine.ts";
 
@@ -89,7 +89,7 @@ export class FileLinks {
     const { queue, rows, sender } = engine;
     if (!sender.covers(name) || !(rows.scopes.cover(name) || queue.has(name))) return undefined;
     const { value, base, isBound } = queue.viewOf(name);
-    const calls = queue.of(name);
+    const { calls } = inEffect(queue.get(name));
     const deletionAt = calls.findLastIndex(({ patch }) => !patch);
     if (!value || !(calls.length || rows.isListed(name) || rows.mayBeLastCopy(name))) {
       const deleted = calls[deletionAt]?.base;
