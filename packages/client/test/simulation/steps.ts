@@ -222,7 +222,8 @@ export const FAULT_STEPS = {
     await writeAtOffice(world, step, { [key]: null });
     await tab.device.diskTurn();
     await pass(1_000);
-    if (document.state.storage === "ready" && tab.isRunning) change.promise = "stored";
+    // A page learns only after ten seconds that its store hangs.
+    if (document.state.storage === "ready" && tab.isRunning && !tab.storage.hasHung) change.promise = "stored";
     FAULT_STEPS.reload(world, step);
     world.setLines(tab.device, ["up", "up"]);
   },
