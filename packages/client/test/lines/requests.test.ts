@@ -9,6 +9,7 @@ import { StoredDocuments } from "../../src/ended/documents.ts";
 import { createFetch } from "../../src/extras.ts";
 import { addFile, fileUrl, uploads } from "../../src/files.ts";
 import { startClient } from "../clients.ts";
+import { BODY_PART_BYTES } from "../../src/wire/collection-limits.ts";
 import { LINES, SLOW, TOKEN_MS, noise, startRow, tokenFor, watchDrops } from "./table.ts";
 
 const realSetTimeout = setTimeout;
@@ -16,8 +17,6 @@ const REAL_WAIT_MS_MAX = 1_000;
 const RECORD_BYTES = 3_600;
 /** Records travel in Base64. */
 const ENCODED_BYTES = (RECORD_BYTES * 4) / 3;
-/** The write of a new record also has its signature. */
-const SIGNATURE_BYTES = 80;
 
 const textOf = (bytes: number) => Buffer.from(noise(bytes)).toString("base64").slice(0, bytes);
 const namesOf = (count: number) => Array.from({ length: count }, (_, index) => `pumps/${index}`);
@@ -93,7 +92,8 @@ describe.each(sweep(LINES))("on a $name line", (options) => {
     write(names);
     await until(() => pumps.state.records.length === names.length && pumps.state.saved);
     expect(peer.documents()).toHaveLength(names.length);
-    expect(line.up.bytes).toBeLessThan(names.length * (1.2 * ENCODED_BYTES + SIGNATURE_BYTES));
+    // The part during which a token ends is sent again.
+    expect(line.up.bytes).toBeLessThan(1.15 * names.length * ENCODED_BYTES + BODY_PART_BYTES);
     expect(drops).toEqual([]);
   });
 
