@@ -143,9 +143,7 @@ export class PartSender {
     transfer.upload = receipt.upload;
     transfer.offset += body.length;
     const fitting = Math.floor((body.length * BODY_PART_MS) / (performance.now() - startedAt + 1));
-    // The first part may have fitted into a buffer, so it can only show that the line is slow.
-    const largest = upload ? BODY_PART_BYTES_MAX : this.#partBytes;
-    this.#partBytes = Math.max(BODY_PART_BYTES_MIN, Math.min(fitting, largest));
+    if (upload) this.#partBytes = Math.max(BODY_PART_BYTES_MIN, Math.min(fitting, BODY_PART_BYTES_MAX));
     return undefined;
   }
 }

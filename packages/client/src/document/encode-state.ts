@@ -2,7 +2,7 @@
 import * as Y from "yjs";
 import { isInTransaction } from "./guard.ts";
 
-export interface EncodedState {
+interface EncodedState {
   /** All content. A value that cannot be encoded is null, or is left out if it is a format or an embed. */
   readonly update: Uint8Array;
   /** The last transactions, in their order, whose edits must not leave the Y.Doc unless it reports them later. */
