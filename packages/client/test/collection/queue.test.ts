@@ -10,7 +10,7 @@ import { isSuperseded, signatureOf } from "../../src/collection/model/seal.ts";
 import { outbox } from "../../src/outbox.ts";
 import { STORE_LOAD_MS } from "../../src/wire/collection-limits.ts";
 import { authorize, fillStore, goOffline, inJournal, inQueue, intercept, loadPumps } from "./collections.ts";
-import { put, shown, stateOf, stored } from "./collections.ts";
+import { openPumps, put, shown, stateOf, stored } from "./collections.ts";
 
 useIndexedDb();
 
@@ -126,6 +126,14 @@ it("[COL377] a signature is the update of a key that Yjs has set and removed", (
   doc.getMap("data").set(`~${doc.clientID}`, null);
   doc.getMap("data").delete(`~${doc.clientID}`);
   expect(signatureOf(doc.clientID)).toEqual(Y.encodeStateAsUpdate(doc));
+});
+
+it("[COL20] a patch is shown while its list is still reading the store", async () => {
+  const { peer, offline } = await startSite();
+  const { pumps } = openPumps([peer], { offline });
+  const patched = pumps.patch("pumps/2", PUMP);
+  expect([pumps.state.storage, shown(pumps)]).toEqual(["loading", { 2: PUMP }]);
+  await patched;
 });
 
 it("[COL378] patches of one page are stored as one call, with only the fields that they name", async () => {
