@@ -61,6 +61,11 @@ export const BASES_MAX = 4;
 /** How long one is kept if its write needs no search. */
 export const BASE_IDLE_MS = 10_000;
 
+/** The deletions of returning clients, which are kept until they have been searched. */
+export const SENT_DELETIONS_BYTES_MAX = 16 * 1024 * 1024;
+/** Such clients per document. */
+export const SENT_DELETIONS_MAX = 64;
+
 /** Documents whose conflicts are dismissed at a time, so that they share their commits. */
 export const DISMISSALS_AT_ONCE = 64;
 
