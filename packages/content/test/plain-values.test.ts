@@ -29,7 +29,7 @@ describe.each(CLIENTS)("a write with a base, after an edit by the client %i", (c
     ["the same change", { a: 1, b: 1 }, { a: 2, b: 2 }, { a: 2 }, { a: 2, b: 2 }, []],
     ["the same field", { a: 1, b: 1 }, { a: 2, b: 2 }, { a: 3 }, { a: 3, b: 2 }, [["data.key.a", 2]]],
     ["a changed field that it removes", { a: 1 }, { a: 2 }, { a: null }, {}, [["data.key.a", 2]]],
-    ["a removed field that it changes", { a: 1 }, {}, { a: 3 }, { a: 3 }, []],
+    ["a removed field that it changes", { a: 1 }, {}, { a: 3 }, { a: 3 }, [["data.key.a", undefined]]],
     ["the same array", { a: [1] }, { a: [1, 2] }, { a: [1, 3] }, { a: [1, 3] }, [["data.key.a", [1, 2]]]],
     ["the same key of the root", "old", "theirs", "ours", "ours", [["data.key", "theirs"]]],
   ])("[EDT10] merges %s", (_, old, theirs, patch, merged, losses) => {

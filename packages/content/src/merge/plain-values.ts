@@ -14,15 +14,17 @@ import { keyOf, unitsOf } from "../model/units.ts";
 import type { ConcurrentEdits } from "./concurrent-edits.ts";
 import type { MergePlan } from "./merge-plan.ts";
 
-/** A value that another user set after the base, and that the write has replaced or removed. */
+/** A value that another user set or removed after the base, and that the write has replaced or removed. */
 export interface OverwrittenValue {
   readonly root: string;
   /** Keys and indexes from the root, in the document after the write. */
   readonly path: Path;
-  /** As a read returns it. */
+  /** As a read returns it. Undefined for a removal. */
   readonly value: unknown;
   /** The Yjs id of the stored value that contained it. Its client is the author. */
   readonly id: Y.ID;
+  /** That value itself was removed, so its client is not the author. */
+  readonly isRemoved?: boolean;
 }
 
 type Path = readonly (string | number)[];
@@ -42,6 +44,9 @@ interface ContestedEntry extends Versions {
   readonly theirId: Y.ID;
 }
 
+/** A key that another user has removed, and that the write sets. */
+type RemovedEntry = Pick<ContestedEntry, "map" | "key" | "theirId">;
+
 interface ContestedElement extends Versions {
   readonly ourId: Y.ID;
   readonly theirId: Y.ID;
@@ -54,6 +59,7 @@ interface Element {
 
 export class PlainValues {
   readonly #entries: ContestedEntry[] = [];
+  readonly #removed: RemovedEntry[] = [];
   readonly #elements = new Map<SharedType, ContestedElement[]>();
   readonly #edits: ConcurrentEdits;
 
@@ -74,34 +80,41 @@ export class PlainValues {
 
   /** Stores the merged values in the document that has both the write and the concurrent edits. */
   mergeInto(doc: Y.Doc): OverwrittenValue[] {
-    const lost: { readonly parent: SharedType; readonly path: Path; readonly value: unknown; readonly id: Y.ID }[] = [];
-    const merge = (versions: ContestedEntry | ContestedElement, parent: SharedType, step: Path[number]): unknown =>
-      mergeVersions(versions, [step], (path, value) => lost.push({ parent, path, value, id: versions.theirId }));
+    const lost: (Omit<OverwrittenValue, "root"> & { readonly parent: SharedType })[] = [];
+    const merge = (versions: ContestedEntry | ContestedElement, parent: SharedType, step: Path[number]): unknown => {
+      const stored = { id: versions.theirId, isRemoved: versions.theirs === undefined };
+      return mergeVersions(versions, [step], (path, value) => lost.push({ parent, path, value, ...stored }));
+    };
     for (const entry of this.#entries) {
-      const map = typeof entry.map === "string" ? doc.getMap(entry.map) : typeIn(findItem(doc, entry.map));
-      if (!(map instanceof Y.Map) || map._item?.deleted === true) continue;
+      const map = mapIn(doc, entry.map);
+      if (map === undefined) continue;
       const value = merge(entry, map, entry.key);
-      if (!isEqual(map.get(entry.key), value)) (map as Y.Map<unknown>).set(entry.key, value);
+      if (!isEqual(map.get(entry.key), value)) map.set(entry.key, value);
+    }
+    for (const { map, key, theirId: id } of this.#removed) {
+      const parent = mapIn(doc, map);
+      if (parent?.has(key) === true) lost.push({ parent, path: [key], value: undefined, id, isRemoved: true });
     }
     for (const [type, elements] of this.#elements) {
       const array = type._item === null ? doc.getArray(Y.findRootTypeKey(type)) : counterpart(type, doc);
       if (!(array instanceof Y.Array)) continue;
       const originals = indexesIn(array);
-      const replaced = elements.map(({ theirId }) => originals.get(keyOf(theirId))!);
+      const replaced = elements.flatMap(({ theirId }) => originals.get(keyOf(theirId)) ?? []);
       for (const index of replaced.sort((left, right) => right - left)) array.delete(index);
       const indexes = indexesIn(array);
       for (const element of elements) {
-        const index = indexes.get(keyOf(element.ourId))!;
+        const index = indexes.get(keyOf(element.ourId));
+        if (index === undefined) continue;
         const value = merge(element, array, index);
-        if (isEqual(value, element.ours)) continue;
+        if (value === undefined || isEqual(value, element.ours)) continue;
         array.delete(index);
         array.insert(index, [value]);
       }
     }
     const locate = locator();
-    return lost.map(({ parent, path, value, id }) => {
+    return lost.map(({ parent, path, value, ...stored }) => {
       const { root, path: above } = locate(parent);
-      return { root, path: [...above, ...path], value: jsonValue(value), id };
+      return { root, path: [...above, ...path], value: value === undefined ? undefined : jsonValue(value), ...stored };
     });
   }
 
@@ -111,6 +124,7 @@ export class PlainValues {
       const place = map._item === null ? Y.findRootTypeKey(map) : this.#edits.finalId(map._item.id);
       const moved = typeof place === "string" ? undefined : carried.get(`${keyOf(place)} ${key}`);
       const entry = moved ?? counterpart(map, this.#edits.states.current)?._map.get(key);
+      if (entry?.deleted === true && old !== undefined) this.#removed.push({ map: place, key, theirId: entry.lastId });
       if (entry === undefined || entry.deleted || !this.#edits.isNew(entry.lastId)) continue;
       const versions = { base: old, ours: map.get(key), theirs: entry.content.getContent().at(-1) as unknown };
       const ourId = map._map.get(key)?.lastId;
@@ -135,11 +149,12 @@ export class PlainValues {
     const contested: ContestedElement[] = [];
     for (const [name, ours] of identified(array, (_, item) => !item.deleted)) {
       const [base, other] = [bases.get(name), theirs.get(name)];
-      if (base === undefined || other === undefined || !edits.isNew(ours.id) || !edits.isNew(other.id)) continue;
+      if (!base || ours === null || other === null) continue;
+      if (!edits.isNew(ours.id) || (other !== undefined && !edits.isNew(other.id))) continue;
       const isReplacedByBoth =
         findItem(edits.states.edited, base.id)!.deleted && Y.isDeleted(edits.currentDeletions, base.id);
-      const ids = { ourId: this.#edits.finalId(ours.id), theirId: other.id };
-      if (isReplacedByBoth) contested.push({ base: base.value, ours: ours.value, theirs: other.value, ...ids });
+      const ids = { ourId: this.#edits.finalId(ours.id), theirId: (other ?? base).id };
+      if (isReplacedByBoth) contested.push({ base: base.value, ours: ours.value, theirs: other?.value, ...ids });
     }
     if (contested.length > 0) this.#elements.set(array, contested);
   }
@@ -150,7 +165,7 @@ function mergeVersions(versions: Versions, path: Path, onLost: (path: Path, valu
   if (isEqual(ours, base)) return theirs;
   if (isEqual(theirs, base) || isEqual(theirs, ours)) return ours;
   if (!isRecord(ours) || !isRecord(theirs)) {
-    if (theirs !== undefined) onLost(path, theirs);
+    onLost(path, theirs);
     return ours;
   }
   const fields = Object.keys({ ...ours, ...theirs }).flatMap((key) => {
@@ -165,8 +180,14 @@ function mergeVersions(versions: Versions, path: Path, onLost: (path: Path, valu
   return Object.fromEntries(fields);
 }
 
-/** The selected plain objects of an array by their identities, without those whose identity is not unique. */
-function identified(array: SharedType, isSelected: (id: Y.ID, item: Y.Item) => boolean): Map<string, Element> {
+/** `place` is the name of a root, or the id of a nested map. Undefined if that is deleted. */
+function mapIn(doc: Y.Doc, place: string | Y.ID): Y.Map<unknown> | undefined {
+  const map = typeof place === "string" ? doc.getMap(place) : typeIn(findItem(doc, place));
+  return map instanceof Y.Map && map._item?.deleted !== true ? (map as Y.Map<unknown>) : undefined;
+}
+
+/** The selected plain objects of an array by their identities. Null stands for several with the same. */
+function identified(array: SharedType, isSelected: (id: Y.ID, item: Y.Item) => boolean): Map<string, Element | null> {
   const elements: Element[] = [];
   for (const { id, item } of unitsOf(array, ({ content }) => content instanceof Y.ContentAny)) {
     const value: unknown = item.content.getContent()[id.clock - item.id.clock];
@@ -174,7 +195,7 @@ function identified(array: SharedType, isSelected: (id: Y.ID, item: Y.Item) => b
   }
   const names = identitiesOf(elements.map(({ value }) => value));
   const groups = [...Map.groupBy(elements, (_, at) => names[at]!)].filter(([name]) => name !== NO_IDENTITY);
-  return new Map(groups.flatMap(([name, group]) => (group.length === 1 ? [[name, group[0]!]] : [])));
+  return new Map(groups.map(([name, group]) => [name, group.length === 1 ? group[0]! : null]));
 }
 
 /** Finds the root and the path of shared types. It reads each array once. */

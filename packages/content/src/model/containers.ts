@@ -91,11 +91,16 @@ export class Containers {
     return this.#epoch;
   }
 
-  /** Whether a key has been set to a plain value since the edited state. Later values count too, so that a retry agrees. */
+  /**
+   * Whether a key has been removed or set to a plain value since the edited state. Later values count too, so that a
+   * retry agrees.
+   */
   #isContested(map: Y.Map<unknown>, key: string): boolean {
     const { current } = this.#surroundings;
     const { store } = this.#transaction.doc;
-    for (let item = (current && counterpart(map, current)?._map.get(key)) ?? null; item !== null; item = item.left)
+    const entry = current && counterpart(map, current)?._map.get(key);
+    if (entry?.deleted === true && map.has(key) && (entry.parent as SharedType)._item?.deleted !== true) return true;
+    for (let item = entry ?? null; item !== null; item = item.left)
       if (item.lastId.clock >= Y.getState(store, item.id.client) && typeIn(item) === undefined) return true;
     return false;
   }

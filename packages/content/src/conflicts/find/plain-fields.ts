@@ -2,6 +2,7 @@
 import * as Y from "yjs";
 import type { OverwrittenValue } from "../../merge/plain-values.ts";
 import type { SharedType } from "../../model/items.ts";
+import { REMOVAL } from "../model/field-changes.ts";
 import { shapeOf, unusedClient } from "../model/finding.ts";
 import type { Finding, Step } from "../model/finding.ts";
 import { NO_IDENTITY, identityOf } from "../model/identity.ts";
@@ -9,7 +10,7 @@ import { elementName, elementsOf } from "../model/locate.ts";
 
 /** `doc` includes the write. A field has no Yjs id of its own, so it gets one that no client has. */
 export function describeField(doc: Y.Doc, lost: OverwrittenValue, user: string | undefined, atMs: number): Finding {
-  const { root, path, value, id } = lost;
+  const { root, path, value, id, isRemoved = false } = lost;
   const route: Step[] = [];
   let [type, element]: [SharedType, unknown] = [doc.get(root) as SharedType, undefined];
   for (const [depth, at] of path.entries()) {
@@ -25,19 +26,28 @@ export function describeField(doc: Y.Doc, lost: OverwrittenValue, user: string |
       identity,
     });
   }
-  const name = JSON.stringify([id.client, id.clock, path.slice(route.length).filter((at) => typeof at === "string")]);
+  const keys = path.slice(route.length).filter((at) => typeof at === "string");
+  const name = JSON.stringify([id.client, id.clock, keys, ...(isRemoved ? ["removed"] : [])]);
   const client = unusedClient(name);
   const field = {
     path: path.slice(route.length),
     identity: typeof path[route.length] === "number" ? elementName(element) : identityOf(element),
-    source: [id.client, id.clock] as const,
+    source: isRemoved ? ([client, 0] as const) : ([id.client, id.clock] as const),
   };
   return {
-    place: { id: name, kind: "overwritten", root, route, field, isChange: true },
+    place: {
+      id: name,
+      kind: "overwritten",
+      root,
+      route,
+      field,
+      isChange: true,
+      ...(value === undefined && { changes: REMOVAL }),
+    },
     pieces: [
       {
         id: [client, 0],
-        content: { value },
+        content: { value: value ?? null },
         key: String(path.at(-1)),
         parent: null,
         after: null,

@@ -1,8 +1,15 @@
 /** Says which fields of an object an edit has changed, so that restoring it leaves the others alone. */
 import { createHash } from "node:crypto";
-import type { FieldChange } from "./finding.ts";
+import type { FieldChange, Place } from "./finding.ts";
 import { identityOf, isPlainObject } from "./identity.ts";
 import { entryOf, jsonTextOf } from "./locate.ts";
+
+/** The edit has removed the whole value, which is then listed as null. */
+export const REMOVAL: readonly FieldChange[] = [[[]]];
+
+export function isRemoval({ changes }: Place): boolean {
+  return changes?.[0]?.[0].length === 0;
+}
 
 /** Undefined unless both are versions of one object. */
 export function changesBetween(base: unknown, value: unknown): FieldChange[] | undefined {

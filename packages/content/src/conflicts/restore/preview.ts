@@ -9,6 +9,7 @@ import { canonicalJson, isObject } from "../../model/nodes.ts";
 import { isElement } from "../model/assemble.ts";
 import type { HiddenContent } from "../model/assemble.ts";
 import { jsonOfStored } from "../model/current.ts";
+import { isRemoval } from "../model/field-changes.ts";
 import type { Path } from "../model/finding.ts";
 import { elementName, entryOf, locate, stepsOf } from "../model/locate.ts";
 import type { ElementsById } from "../model/locate.ts";
@@ -41,7 +42,7 @@ export class Preview {
   ofField(conflict: HiddenContent): ValueChange[] | undefined {
     const { place, key, runs } = conflict;
     const root = place.root === null || place.route === null ? undefined : this.#doc.share.get(place.root);
-    if (root === undefined || key === null) return undefined;
+    if (root === undefined || key === null || isRemoval(place)) return undefined;
     const { parent, plain, gone, path } = locate(root, stepsOf(conflict), this.#known);
     if (gone.length > 0) return undefined;
     const present = entryOf(plain.at(-1)?.value ?? parent, key)?.value;

@@ -6,10 +6,10 @@ import * as Y from "yjs";
 import { findItem, itemsOf, typeIn } from "../../model/items.ts";
 import type { SharedType } from "../../model/items.ts";
 import type { HiddenContent, Tree } from "../model/assemble.ts";
-import { hashOfValue } from "../model/field-changes.ts";
+import { hashOfValue, isRemoval } from "../model/field-changes.ts";
 import type { FieldChange, Id, Step } from "../model/finding.ts";
 import { ID_FIELDS, NO_IDENTITY, identityOf, isPlainObject } from "../model/identity.ts";
-import { elementsOf, entryOf, jsonTextOf, locate, stepsOf } from "../model/locate.ts";
+import { elementsNamed, elementsOf, entryOf, jsonTextOf, locate, stepsOf } from "../model/locate.ts";
 import type { Located } from "../model/locate.ts";
 import { treeValue } from "../model/render.ts";
 import { treeOfStep } from "./rich-text.ts";
@@ -46,6 +46,7 @@ export function restoreEntry(
   const tree = runs[0]!.trees[0]!;
   const located = locate(root, stepsOf(conflict));
   const { plain, gone } = located;
+  if (isRemoval(place)) return gone.length > 0 ? undefined : removeAgain(writer, located, conflict);
   // An attribute alone would bring back an empty block.
   if (gone.some(({ shape }) => ["element", "xml-text"].includes(shape.type))) return REFUSALS.noPlace;
   if (gone.some(needsContent)) return REFUSALS.removed;
@@ -69,6 +70,18 @@ export function restoreEntry(
   if (present?.deleted === false && isProtected?.(present) === true) return REFUSALS.noPlace;
   setEntry(writer, holder as SharedType, keys[0]!, inside.length > 0 ? leaf(tree.id, { value }) : tree, place.changes);
   return undefined;
+}
+
+/** Repeats the removal of a key, or of an element with an id. */
+function removeAgain(writer: Writer, located: Located, { place, key, runs }: HiddenContent): undefined {
+  const { parent, plain } = located;
+  if (plain.length > 0) {
+    const others = Object.entries(plain.at(-1)!.value as object).filter(([name]) => name !== key);
+    return replacePlain(writer, located, runs[0]!.trees[0]!.id, Object.fromEntries(others));
+  }
+  const isElement = typeof place.field!.path[0] === "number";
+  const id = (isElement ? elementsNamed(parent, place.field!.identity)[0] : entryOf(parent, key!))?.id;
+  if (id !== undefined) writer.isolate(id).delete(writer.transaction);
 }
 
 export function restoreInsertion(writer: Writer, root: SharedType, conflict: HiddenContent): Refusal | undefined {

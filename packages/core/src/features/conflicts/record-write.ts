@@ -22,7 +22,11 @@ export function recordWrite(
   const atMs = Date.now();
   const own = { name: place.name, sequence: store.lastSequence() + 1, arrivedMs: atMs, isLive: false, segments };
   const { replay, findings, replaced } = describe([...readWholeLog(store, place), own], hidden, atMs, rules.schema);
-  for (const lost of overwritten) findings.push(describeField(replay.doc, lost, replay.arrivals.userOf(lost.id), atMs));
+  const { doc, arrivals } = replay;
+  for (const lost of overwritten) {
+    const user = lost.isRemoved ? arrivals.deleterOf(lost.id) : arrivals.userOf(lost.id);
+    findings.push(describeField(doc, lost, user, atMs));
+  }
   const { writes, waitMs } = record(store, place, readRecorded(store, place.name), { findings, replaced }, rules);
   if (waitMs === undefined) return writes;
   throw new YarrowError(
