@@ -14,6 +14,10 @@ export function describeFailure(error: unknown, debug: boolean): string {
     // That advice is for programs that embed a peer.
     const message = error.message.replace(/; with hot reloading .*/, "");
     lines.push(`${paint("yarrow:", "bold")} ${paint(error.code, "red")} ${asText(message)}`);
+    for (const { base, current, written, line } of error.words ?? []) {
+      const [was, now, yours, where] = [base, current, written, line].map((text) => asText(JSON.stringify(text)));
+      lines.push(`  ${was} is now ${now}, and you wrote ${yours}${line === "" ? "" : ` in ${where}`}`);
+    }
     if (error.hint !== undefined) lines.push(`  ${paint("hint:", "cyan")} ${asText(error.hint)}`);
   } else {
     const message = asText(messageOf(error));

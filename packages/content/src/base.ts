@@ -4,7 +4,8 @@
  * look for it. The HTTP API may append a signature, which it checks itself.
  */
 import { YarrowError } from "@yarrow/protocol";
-import type { Incarnation } from "@yarrow/protocol";
+import type { DisputedWord, Incarnation } from "@yarrow/protocol";
+import { DISPUTED_WORDS_MAX } from "./limits.ts";
 
 export interface Base {
   readonly incarnation: Incarnation;
@@ -45,6 +46,16 @@ export function baseRequired(name: string, root: string): YarrowError {
     "overwrite: true (?overwrite=true, --overwrite)";
   return new YarrowError("YARROW_BASE_REQUIRED", message, {
     hint: "With a base, the edits made since the read are kept. To add to a text, use append.",
+  });
+}
+
+/** The write and another edit have changed the same words in different ways. */
+export function disputedWords(words: readonly DisputedWord[]): YarrowError {
+  const which = words.length === 1 ? "a word" : `${words.length} words`;
+  const message = `the base is out of date: someone has changed ${which} that the write changes too; nothing was written`;
+  return new YarrowError("YARROW_BASE_UNKNOWN", message, {
+    hint: "Take back your change of each listed word, and write again with the same base.",
+    words: words.slice(0, DISPUTED_WORDS_MAX),
   });
 }
 

@@ -47,3 +47,9 @@ export const CONFLICT_VALUE_CHARACTERS_MAX = 16 * 1024;
 
 /** The ranges of ids that a write keeps for late edits. Beyond that, a late edit that touches an older word is a conflict. */
 export const KEPT_RANGES_MAX = 1_024;
+
+/** The words that the error of a refused write lists. Its message counts all of them. */
+export const DISPUTED_WORDS_MAX = 1_000;
+
+/** The characters of a line that such an error shows on each side of a word. */
+export const DISPUTED_LINE_CHARACTERS_MAX = 500;

@@ -92,7 +92,6 @@ describe("a write that meets concurrent edits", () => {
       "- [ ] Give the medicine",
     ],
     ["the same correction", "The adress.", "The address.", "The address.", "The address."],
-    ["another correction", "The adress here.", "The adresse here.", "The place here.", "The place adresse here."],
     ["a completed word", "See you tomor", "See you tomorrow.", "See you tomorrow.", "See you tomorrow."],
   ])("[EDT1] keeps them with their text after %s", (_, old, edited, wanted, expected) => {
     expect(read(race(old, edited, wanted))).toBe(`${expected}\n`);
@@ -106,7 +105,7 @@ describe("a write that meets concurrent edits", () => {
       ["Ada | ", "Kim | ", "Zoe | "],
       ["Ada | ", "Kim | ", "Zoe | 500"],
     ],
-    ["a replaced row", ["Zoe | EUR"], ["Zoe | EUR5"], ["Bob | EUR"], ["Bob | EUR", " | 5"]],
+    ["a replaced row", ["Zoe | €"], ["Zoe | €5"], ["Bob | €"], ["Bob | €", " | 5"]],
   ])("[EDT1] keeps a cell in its row after %s", (_, ...states) => {
     const [old, edited, wanted, expected] = states.map((rows) => table("Name | Paid", ...rows));
     expect(read(race(old, edited, wanted))).toBe(read(written(expected, { schema })));

@@ -1,6 +1,7 @@
 /**
  * The bytes of an edit are a format. For each write, `recorded-writes.json` has a hash of the edit, and a hash of its
- * merge with concurrent edits or "refused". Peers that differ in an edit would apply a repeated request twice.
+ * merge with concurrent edits, or "refused", or "disputed" for a refusal that lists words. Peers that differ in an edit
+ * would apply a repeated request twice.
  *
  * To record writes that have no entry yet, run this file with TEST_ALL=1 and YARROW_RECORD=1.
  */

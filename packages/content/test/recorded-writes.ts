@@ -306,7 +306,7 @@ export function setUp({ format = "markdown", old, wanted, meanwhile, isVersion }
     try {
       return hashOf(send(doc).update);
     } catch (error) {
-      if (error.code === "YARROW_BASE_UNKNOWN") return "refused";
+      if (error.code === "YARROW_BASE_UNKNOWN") return error.words === undefined ? "refused" : "disputed";
       throw error;
     }
   };

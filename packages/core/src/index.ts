@@ -53,7 +53,7 @@ export type { RestoredPast } from "./backup/restore-past.ts";
 export type { ExportedDocument, ExportOptions } from "./backup/export-documents.ts";
 export { exportDocuments, exportStates } from "./backup/export-documents.ts";
 export { YarrowError } from "@yarrow/protocol";
-export type { ClusterId, Incarnation, PeerId, ProcessId, Role, YarrowErrorCode } from "@yarrow/protocol";
+export type { ClusterId, DisputedWord, Incarnation, PeerId, ProcessId, Role, YarrowErrorCode } from "@yarrow/protocol";
 export type {
   CopiesStatus,
   EngineLimits,

@@ -79,6 +79,9 @@ export type YarrowErrorCode =
   /**
    * The `base` of a write is malformed, has left this peer's history window, is a state that this peer never had, or is
    * from before the document was deleted. Nothing was written. Read the document again and use the new base.
+   *
+   * The write may also [conflict with an edit](content.md#writes-that-are-refused) that was made since its base. If the
+   * error has `words`, take back your change of those words, and write again with the same base.
    */
   | "YARROW_BASE_UNKNOWN"
   /**
@@ -523,10 +526,25 @@ export type YarrowErrorCode =
    */
   | "YARROW_TIMEOUT";
 
+/** A word, passage or line that both a write and another edit have changed since the write's base. It has no markup. */
+export interface DisputedWord {
+  /** What the base had. Empty if both have added something. */
+  readonly base: string;
+  /** What the document has now. */
+  readonly current: string;
+  /** What the write has. Empty if it has deleted the word. */
+  readonly written: string;
+  /** The line or paragraph of the write's content, up to 500 characters from the word. Empty if the write deletes it. */
+  readonly line: string;
+  /** The index in `line` at which `written` begins. */
+  readonly column: number;
+}
+
 export interface YarrowErrorOptions {
   readonly cause?: unknown;
   /** One sentence that tells the operator what to do. */
-  readonly hint?: string;
+  readonly hint?: string | undefined;
+  readonly words?: readonly DisputedWord[] | undefined;
 }
 
 /**
@@ -537,11 +555,14 @@ export class YarrowError extends Error {
   override readonly name: string = "YarrowError";
   readonly code: YarrowErrorCode;
   readonly hint: string | undefined;
+  /** The words for which a write with a base was refused. Only YARROW_BASE_UNKNOWN can have them. */
+  declare readonly words?: readonly DisputedWord[];
 
   constructor(code: YarrowErrorCode, message: string, options: YarrowErrorOptions = {}) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
     this.hint = options.hint;
+    if (options.words !== undefined) this.words = options.words;
   }
 }
 

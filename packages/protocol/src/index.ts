@@ -2,7 +2,7 @@ export type { ClusterId, DocumentKey, PeerId, ProcessId } from "./ids.ts";
 export * from "./incarnation.ts";
 export type { ProblemPart } from "./problems.ts";
 export { isProblemPart, PROBLEMS } from "./problems.ts";
-export type { YarrowErrorCode, YarrowErrorOptions } from "./error.ts";
+export type { DisputedWord, YarrowErrorCode, YarrowErrorOptions } from "./error.ts";
 export { YarrowError, assert } from "./error.ts";
 export {
   ADDRESSES_MAX,

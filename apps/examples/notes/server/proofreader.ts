@@ -80,7 +80,10 @@ export async function undoWrite(api: PeerFetch, name: string, { baseBefore, base
 export async function succeeded(request: Response | Promise<Response>): Promise<Response> {
   const response = await request;
   if (response.ok) return response;
-  throw new Error(((await response.json()) as { error: string }).error);
+  const { error, words } = (await response.json()) as { error: string; words?: { current: string; written: string }[] };
+  if (words === undefined) throw new Error(error);
+  const pairs = words.map(({ current, written }) => `"${written}" is "${current}" in the note`);
+  throw new Error(`Someone has changed the same words: ${pairs.join(", ")}. Nothing was written.`);
 }
 
 function pathOf(route: string, name: string, query: Record<string, string> = {}): string {

@@ -80,7 +80,7 @@ export function defineWrite(command: Command, end: (code: ExitCode) => void): vo
 
 const helpText: readonly Block[] = [
   "Replacing existing content needs --base, or else --overwrite. Files may be UTF-8, or UTF-16 with a byte order mark, and line endings are converted to line feeds.",
-  "With --json: {name, root, changed, token, baseBefore, baseAfter}, warnings[{line, message}] if Markdown was stored differently, and content with --dry-run.",
+  "With --json: {name, root, changed, token, baseBefore, baseAfter}, warnings[{line, message}] if Markdown was stored differently, and content with --dry-run. If someone has changed the same words since --base: {name, code, words[{base, current, written, line, column}]}.",
   examples(
     "yarrow write handbook/rules rules.md --data ./a",
     ["yarrow show plan --data ./a --format markdown --json > read.json", "read the content and its base"],
@@ -99,15 +99,28 @@ async function write(name: string, file: string, options: WriteOptions): Promise
     );
   const body = await readContent(file);
   const query = { root, base, shared, dryRun, copies, timeoutMs };
+  const listWords = async (error: unknown): Promise<never> => {
+    if (options.json && error instanceof YarrowError && error.words !== undefined)
+      await printJson({ name, code: error.code, words: error.words });
+    throw error;
+  };
   return withPeer(options, async (peer) => {
-    const written = await (format === "merge-patch"
-      ? peer.ask("PATCH /documents/{name}", { name, query, body, headers: { "content-type": "application/json" } })
-      : peer.ask("PUT /documents/{name}", {
-          name,
-          query: { ...query, overwrite, check, lossy, format: format ?? (type === "text/plain" ? "text" : undefined) },
-          body,
-          headers: { "content-type": type },
-        }));
+    const written = await (
+      format === "merge-patch"
+        ? peer.ask("PATCH /documents/{name}", { name, query, body, headers: { "content-type": "application/json" } })
+        : peer.ask("PUT /documents/{name}", {
+            name,
+            query: {
+              ...query,
+              overwrite,
+              check,
+              lossy,
+              format: format ?? (type === "text/plain" ? "text" : undefined),
+            },
+            body,
+            headers: { "content-type": type },
+          })
+    ).catch(listWords);
     const { changed, token, others, warnings, content, baseBefore, baseAfter } = written;
     const target = `the root "${printable(written.root ?? "")}" of ${printable(name)}`;
     if (others.length > 0)

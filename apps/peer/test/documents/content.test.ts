@@ -45,6 +45,25 @@ test("write and show exchange Markdown, and a base preserves edits made in betwe
   expect((await yarrow("write", "plan", file("plan.json", json))).stdout).toContain("is unchanged");
 });
 
+test("[CNT104] write lists the words that someone else has changed since its base", async () => {
+  await peer.write("dose", "Give 10 mg.", { format: "markdown" });
+  const { base } = await peer.read("dose", { format: "markdown" });
+  await peer.write("dose", "Give 15 mg.", { format: "markdown", base });
+  const { code, stdout, stderr } = await yarrow(
+    "write",
+    "dose",
+    file("dose.md", "Give 20 mg."),
+    "--base",
+    base,
+    "--json",
+  );
+  expect(code).toBe(1);
+  expect(JSON.parse(stdout).words).toEqual([
+    { base: "10", current: "15", written: "20", line: "Give 20 mg.", column: 5 },
+  ]);
+  expect(stderr).toContain('"10" is now "15", and you wrote "20" in "Give 20 mg."');
+});
+
 test("[AGT10] write --dry-run prints the result, and stores nothing", async () => {
   const result = await yarrow("write", "trial", file("trial.md", "one __two__"), "--dry-run");
   expect(result).toMatchObject({ code: 0, stdout: "one **two**\n" });

@@ -328,8 +328,9 @@ class Planner {
   }
 
   #addSpace(typed: readonly CurrentUnit[], place: Place): void {
-    const { items } = this.#plan;
-    items.add(items.open(["space", typed[0]?.id], place), place, new Y.ContentString(" "));
+    const { items, spaces } = this.#plan;
+    const space = items.add(items.open(["space", typed[0]?.id], place), place, new Y.ContentString(" "));
+    for (const { id } of typed) spaces.push([id, space]);
   }
 
   /** Returns whether the formats differ. */

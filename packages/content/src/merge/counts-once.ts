@@ -5,8 +5,8 @@
  * 1. The base is a named version. A reviewer can then accept one change of a draft, and later the whole draft.
  * 2. The text corrects a word of the base, which two copies would garble.
  *
- * The drawback is that two writers who each raise a count from 1 to 2 leave 2, and that two who each add a missing word
- * leave it twice.
+ * The drawback is that two writers who each raise a count from 1 to 2 leave 2, and that two who each add the same missing
+ * words leave them twice. `settle-words.ts` refuses that for a single word.
  */
 import * as Y from "yjs";
 import { isLetter, isWord, wordPattern } from "../diff/align-text.ts";

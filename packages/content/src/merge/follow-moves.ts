@@ -16,9 +16,10 @@ import { Moves } from "./find-moves.ts";
 import { FlatText, isHardBreak } from "./flat-text.ts";
 import { followBlocks } from "./follow-blocks.ts";
 import { followText } from "./follow-text.ts";
-import { JOINED_LINES, MOVED_LINE, keepsNewLines, movesChangedLine } from "./line-guards.ts";
+import { JOINED_LINES, MOVED_LINE, keepsNewLines, movesChangedLine, tornLines } from "./line-guards.ts";
 import type { MergePlan } from "./merge-plan.ts";
 import { partsInBase } from "./move-context.ts";
+import { retypedWords } from "./retyped-words.ts";
 import { SURPLUS, settledIn, surplusCheck } from "./settled-lines.ts";
 
 export interface Followed {
@@ -28,6 +29,8 @@ export interface Followed {
   readonly settled: IdSet;
   /** Whether a character of the base has been moved. */
   isMoved(id: Y.ID): boolean;
+  /** What others have moved in each root that both sides have changed. */
+  readonly moves: readonly Moves[];
 }
 
 /** Adds to `plan`. Errors: YARROW_BASE_UNKNOWN. */
@@ -50,14 +53,16 @@ export function followMoves(edits: ConcurrentEdits, plan: MergePlan): Followed {
     for (const type of contested)
       if (type instanceof Y.Text || [...itemsOf(type)].some(isHardBreak)) guardLines(type, edits, plan);
     const unmoved = ids.map((id) => old.offsetOf(id)).filter((from) => from >= 0);
-    const moves = new Moves(old, texts[1], unmoved);
+    const guessed = new Moves(old, texts[1], unmoved);
+    const retyped = isRepeat ? [] : retypedWords(guessed, texts[2], edits);
+    const moves = retyped.length === 0 ? guessed : new Moves(old, texts[1], [...unmoved, ...retyped]);
     const context = { draft, edits, moves, plan, copies: draft.copies, relocated };
     for (const type of changed) if (type instanceof Y.XmlFragment && !isRepeat) followBlocks(context, type);
     followText(context, texts[2]);
     found.push(moves);
   }
   const isMoved = (id: Y.ID): boolean => found.some((moves) => moves.isMoved(moves.old.offsetOf(id)));
-  return { items: relocated, settled: idSetOf(settled), isMoved };
+  return { items: relocated, settled: idSetOf(settled), isMoved, moves: found };
 }
 
 /** The outermost rich text that contains a type, or else the type itself. */
@@ -74,6 +79,7 @@ function guardLines(text: SharedType, edits: ConcurrentEdits, plan: MergePlan): 
   const texts = [old, flatIn(edits.states.current), new FlatText(text)] as const;
   // In rich text, a user's edits are carried along with the words that a write moves.
   if (!(text instanceof Y.XmlText) && text instanceof Y.Text && movesChangedLine(texts)) throw staleBase(MOVED_LINE);
-  if (topOf(text) === text || texts.some((flat) => flat.withLineFeeds.includes("\n")))
-    plan.checks.push([JOINED_LINES, (merged) => keepsNewLines(texts, flatIn(merged), edits.finalId)]);
+  if (topOf(text) !== text && !texts.some((flat) => flat.withLineFeeds.includes("\n"))) return;
+  plan.checks.push([JOINED_LINES, (merged) => keepsNewLines(texts, flatIn(merged), edits.finalId)]);
+  plan.disputes.push((merged) => tornLines(texts, flatIn(merged), edits.finalId));
 }

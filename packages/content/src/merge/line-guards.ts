@@ -1,4 +1,5 @@
 /** Reasons to refuse a merge that would put an edit into the wrong line. Yjs keeps no line together, and moves none. */
+import type { DisputedWord } from "@yarrow/protocol";
 import type * as Y from "yjs";
 import { hasWords } from "../diff/align-lines.ts";
 import type { FlatText } from "./flat-text.ts";
@@ -7,23 +8,41 @@ import type { Texts } from "./settled-lines.ts";
 export const JOINED_LINES = "new text would run into another line, because its own has been changed since";
 export const MOVED_LINE = "someone has changed a line that the write moves";
 
-/**
- * Whether new text stays out of other lines. One side may have deleted the line end that a new line of the other relies on.
- * A write that adds a line may also have moved and reworded the one in which a user has typed.
- */
+/** Whether new lines stay out of others. One side may have deleted the line end that a new line of the other relies on. */
 export function keepsNewLines([old, now, written]: Texts, merged: FlatText, final: (id: Y.ID) => Y.ID): boolean {
   const staysApart = (side: FlatText, start: number): boolean => {
-    for (const at of visibleIn(side, start)) {
-      const offset = merged.offsetOf(final(side.idAt(at)));
-      if (offset >= 0) return !sharesText(merged, offset, [old]);
-    }
-    return true;
+    const offset = placeOf(side, start, merged, final);
+    return offset === undefined || !sharesText(merged, offset, [old]);
   };
-  const added = newLinesIn(written, old);
-  const around = added.length > 0 ? [old, merged] : [old];
-  return (
-    added.every((start) => staysApart(written, start)) &&
-    [...linesWithNewText(now, old)].every((start) => sharesText(now, start, around) || staysApart(now, start))
+  return [now, written].every((side) => newLinesIn(side, old).every((start) => staysApart(side, start)));
+}
+
+/**
+ * The lines that one side has deleted and the other has added to. The addition would be left alone, or in another line.
+ * It is in its place if the first side has written a new line there.
+ */
+export function tornLines([old, now, written]: Texts, merged: FlatText, final: (id: Y.ID) => Y.ID): DisputedWord[] {
+  const isTorn = (side: FlatText, start: number): boolean => {
+    if (!sharesText(side, start, [old]) || sharesText(side, start, [old, merged])) return false;
+    const offset = placeOf(side, start, merged, final);
+    if (offset === undefined) return false;
+    const own = [...visibleIn(side, start)].filter((at) => merged.offsetOf(final(side.idAt(at))) >= 0);
+    return sharesText(merged, offset, [old]) || [...visibleIn(merged, offset)].length === own.length;
+  };
+  return [now, written].flatMap((side) =>
+    [...linesWithNewText(side, old)]
+      .filter((start) => isTorn(side, start))
+      .map((start) => {
+        const offsets = [...visibleIn(side, start)].map((at) => old.offsetOf(side.idAt(at)));
+        const base = lineAt(
+          old,
+          offsets.find((offset) => offset >= 0)!,
+        );
+        const line = lineAt(side, start);
+        return side === now
+          ? { base, current: line, written: "", line: "", column: 0 }
+          : { base, current: "", written: line, line, column: 0 };
+      }),
   );
 }
 
@@ -44,13 +63,22 @@ export function movesChangedLine([old, now, written]: Texts): boolean {
   });
 }
 
+/** Where the merged text has a line of one side. Undefined if it has nothing of it. */
+function placeOf(side: FlatText, start: number, merged: FlatText, final: (id: Y.ID) => Y.ID): number | undefined {
+  for (const at of visibleIn(side, start)) {
+    const offset = merged.offsetOf(final(side.idAt(at)));
+    if (offset >= 0) return offset;
+  }
+  return undefined;
+}
+
 /** The offset of the first visible character of each line that has no old text. */
 function newLinesIn(side: FlatText, old: FlatText): number[] {
   return [...linesWithNewText(side, old)].filter((start) => !sharesText(side, start, [old]));
 }
 
 /** The line around an offset, without the spaces at its ends. */
-function lineAt({ text }: FlatText, offset: number): string {
+function lineAt({ withLineFeeds: text }: FlatText, offset: number): string {
   const end = text.indexOf("\n", offset);
   return text.slice(text.lastIndexOf("\n", offset) + 1, end < 0 ? undefined : end).trim();
 }

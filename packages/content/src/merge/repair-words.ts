@@ -1,6 +1,6 @@
 /**
- * Keeps a word whole that a user has edited while a write replaced it. Yjs would leave the user's letters stuck to the
- * new word. If both made the same correction it appears once, and otherwise both words stay, with a space between them.
+ * Keeps a user's typing from sticking to a word that a write has put in the same place. If both have written the same
+ * word it appears once, and a different new word gets a space. `settle-words.ts` judges what remains.
  */
 import * as Y from "yjs";
 import { isLetter } from "../diff/align-text.ts";
@@ -76,15 +76,12 @@ function repairsIn(stretch: readonly Character[]): Repair[] {
       const isRepeated = next?.origin === "typed" && next.text === writtenNext?.text && writtenNext === written.at(-1);
       return [...typed, ...(isRepeated ? [next] : [])].map(({ index }) => ({ index, length: 1 }));
     }
-    const repairs: Repair[] = [];
-    let missing = isLetter(writtenAt.get(first.index - 1)) ? " " : "";
-    for (const { origin, text, index } of word) {
-      if (origin === "replaced") missing += text;
-      else if (missing !== "") repairs.push({ index, text: missing });
-      if (origin === "typed") missing = "";
-    }
-    if (isLetter(writtenAt.get(last.index + 1))) missing += " ";
-    return missing === "" ? repairs : [...repairs, { index: last.index + 1, text: missing }];
+    if (isPartial) return [];
+    const gaps = [
+      { index: first.index, beside: first.index - 1 },
+      { index: last.index + 1, beside: last.index + 1 },
+    ];
+    return gaps.filter(({ beside }) => isLetter(writtenAt.get(beside))).map(({ index }) => ({ index, text: " " }));
   });
 }
 

@@ -1,5 +1,5 @@
 /** The jobs that the worker pool runs, and their results. */
-import type { YarrowErrorCode } from "@yarrow/protocol";
+import type { YarrowError, YarrowErrorOptions } from "@yarrow/protocol";
 import type { Work, WorkResult } from "@yarrow/replica";
 import type { Aspects, StoredContent, Wanted } from "./aspects.ts";
 
@@ -69,5 +69,5 @@ export interface TaskResult {
   readonly value?: unknown;
   /** The documents in which the task found damage. */
   readonly damaged?: readonly string[];
-  readonly error?: { readonly code: YarrowErrorCode; readonly message: string; readonly hint: string | undefined };
+  readonly error?: Pick<YarrowError, "code" | "message"> & Pick<YarrowErrorOptions, "hint" | "words">;
 }

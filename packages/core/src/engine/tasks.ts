@@ -96,9 +96,9 @@ export class TaskRunner {
         throw failed(name, result.kind === "failed" ? result.detail : `unexpected ${result.kind} result`);
       if (result.damaged !== undefined) await reader.quarantine(result.damaged);
       if (result.error === undefined) return result.value as never;
-      const { code, message, hint } = result.error;
+      const { code, message, ...details } = result.error;
       if (code === "YARROW_DOCUMENT_NOT_FOUND" && reader.lacksRecord(name)) throw lostError(name);
-      throw new YarrowError(code, message, hint === undefined ? {} : { hint });
+      throw new YarrowError(code, message, details);
     };
   }
 

@@ -10,6 +10,7 @@ import type { YarrowErrorCode } from "@yarrow/protocol";
 import { AddressesError } from "../base/network/address-race.ts";
 import type { RacingRequestOptions } from "../base/network/racing-agent.ts";
 import { linesOf } from "../base/text/lines.ts";
+import type { ErrorBody } from "./error-reply.ts";
 import type { RawBody, Route, StreamedBody } from "./route.ts";
 import type { Routes } from "./route-list.ts";
 
@@ -233,14 +234,14 @@ function codeOf(status: number): YarrowErrorCode | undefined {
 }
 
 function errorOf(text: string, status: number): Error {
-  let said: { readonly error?: string; readonly code?: string; readonly hint?: string } = {};
+  let said: Partial<ErrorBody> = {};
   try {
     said = JSON.parse(text) as typeof said;
   } catch {
     // Peers always send JSON, so this response came from a proxy.
   }
-  const { error = `answered with HTTP ${status}`, hint } = said;
+  const { error = `answered with HTTP ${status}`, hint, words } = said;
   const code = said.code ?? codeOf(status);
   if (code === undefined) return new PeerError(error, status);
-  return new YarrowError(code as YarrowErrorCode, error, hint === undefined ? {} : { hint });
+  return new YarrowError(code as YarrowErrorCode, error, { hint, words });
 }

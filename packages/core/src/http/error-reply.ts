@@ -1,6 +1,6 @@
 /** HTTP error responses. The body is always JSON of the form `{"error","code","hint"}`. */
 import { YarrowError } from "@yarrow/protocol";
-import type { YarrowErrorCode } from "@yarrow/protocol";
+import type { DisputedWord, YarrowErrorCode } from "@yarrow/protocol";
 import { messageOf } from "../base/errors/error-message.ts";
 import { StreamShareError } from "../features/content/stream-budget.ts";
 import { ErasedError } from "../features/files/errors.ts";
@@ -167,6 +167,7 @@ export interface ErrorBody {
   readonly erased?: true;
   readonly expired?: true;
   readonly reason?: string;
+  readonly words?: readonly DisputedWord[];
 }
 
 /** Whether an application user is told nothing about the cause, which must then be logged for the operator. */
@@ -192,6 +193,7 @@ export function errorBody(error: unknown, isUser: boolean): ErrorBody {
     ...(error instanceof ExpiredError && { expired: true }),
     ...(error instanceof ErasedError && { erased: true }),
     ...(error instanceof WriteRefusedError && { reason: error.reason }),
+    ...(error instanceof YarrowError && error.words !== undefined && { words: error.words }),
   };
 }
 

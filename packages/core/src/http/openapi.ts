@@ -40,6 +40,15 @@ const SCHEMAS = {
       code: STRING,
       hint: STRING,
       reason: { ...STRING, description: "Why a validation rule has refused the write." },
+      words: {
+        type: "array",
+        description: "The words that both a write with a base and another edit have changed.",
+        items: {
+          type: "object",
+          required: ["base", "current", "written", "line", "column"],
+          properties: { base: STRING, current: STRING, written: STRING, line: STRING, column: { type: "integer" } },
+        },
+      },
       expired: { const: true, description: "The access token has expired, so a new one may be accepted." },
       erased: { const: true, description: "A file was refused because its document has been erased." },
       unknown: { const: true, description: "This peer has never heard of the requested file." },

@@ -46,7 +46,8 @@ async function doTask({ module, task, folder, name, args }: TaskWork): Promise<T
     return { kind: "task", value: TASKS[task]!(folder, name, ...(args as never[])), ...foundDamage() };
   } catch (error) {
     if (!(error instanceof YarrowError)) throw error;
-    return { kind: "task", error: { code: error.code, message: error.message, hint: error.hint }, ...foundDamage() };
+    const { code, message, hint, words } = error;
+    return { kind: "task", error: { code, message, hint, words }, ...foundDamage() };
   }
 }
 

@@ -33,7 +33,7 @@ test("the program of the agents guide prints what its comments say", async () =>
   const run = runInThisContext(`async (createPeer, Y, console) => { ${program} }`);
   await run(() => startPeer(), Y, { log: (text) => printed.push(text.trimEnd()) });
   const promised = [...program.matchAll(/^console\.log.*\n((?:\/\/.*\n)+)/gm)];
-  expect(printed).toHaveLength(4);
+  expect(printed).toHaveLength(5);
   expect(printed).toEqual(promised.map(([, comment]) => comment.replaceAll(/^\/\/ ?/gm, "").trimEnd()));
 });
 
