@@ -62,7 +62,10 @@ function* readUpdates(reader: Reader): Generator<PartialUpdate> {
       const update = readUpdate(ahead, source, documentHeader(ahead), 0);
       const difference = unlessMalformed(() => decodeDifference(reader));
       // An update counts as incomplete until the summary after it has arrived, which says what its sender lacked.
-      if (difference === undefined) return yield { ...update, bytes: update.bytes.subarray(0, update.total - 1) };
+      if (difference === undefined) {
+        yield { ...update, bytes: update.bytes.subarray(0, update.total - 1) };
+        return;
+      }
       yield { ...update, summary: difference.summary };
     }
   }

@@ -51,7 +51,7 @@ it(
     const { value } = await peer.record("patient");
     const conflicts = await peer.conflicts({});
     expect(conflicts).toMatchObject([{ name: "patient", path: ["dose"] }]);
-    expect([value.dose, conflicts[0].value].sort()).toEqual(["dose 0", "dose 1"]);
+    expect(new Set([value.dose, conflicts[0].value])).toEqual(new Set(["dose 0", "dose 1"]));
   },
 );
 

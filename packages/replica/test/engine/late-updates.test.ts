@@ -8,11 +8,11 @@ import { Cluster, Editor, USER, textOf } from "./cluster.ts";
 const TEXT = "abcdefgh";
 const UNUSED_SUBSCRIBER = 900_000;
 
-/** A full mesh with an editor at each peer. */
-function start(count, seed = 1) {
+/** Peers with an editor each. `dials` chooses among the earlier peers, and by default makes a full mesh. */
+function start(count, seed = 1, { dials = (earlier) => earlier, config = {} } = {}) {
   const cluster = new Cluster(seed);
   const { peers } = cluster;
-  while (peers.length < count) cluster.add({ peers: peers.map(({ url }) => url), discovery: false });
+  while (peers.length < count) cluster.add({ peers: dials(peers).map(({ url }) => url), discovery: false, config });
   cluster.run(3_000);
   const editors = peers.map((peer) => new Editor(cluster, peer, "n"));
   editors[0].type(TEXT);
@@ -72,9 +72,11 @@ function pairsIn({ peers }) {
   const pairs = peers
     .flatMap(meetingsAt)
     .flatMap(({ ours, theirs }) =>
-      onlyIn(ours, theirs).flatMap((one) => onlyIn(theirs, ours).map((other) => [one, other].sort().join(""))),
+      onlyIn(ours, theirs).flatMap((one) =>
+        onlyIn(theirs, ours).map((other) => (one < other ? one + other : other + one)),
+      ),
     );
-  return [...new Set(pairs)].sort();
+  return [...new Set<string>(pairs)].sort();
 }
 
 let nextSubscriber = UNUSED_SUBSCRIBER;
@@ -218,7 +220,7 @@ describe("links", () => {
     pause(cluster, [peers[side]], false);
     cluster.until(() => cluster.equal, 60_000);
     const meetings = peers.flatMap(meetingsAt);
-    expect(meetings.map(({ ours, theirs }) => [ours, theirs].sort())).toEqual([["Abcdefgh", "abCdefgh"]]);
+    expect(meetings.map(({ ours, theirs }) => new Set([ours, theirs]))).toEqual([new Set(["Abcdefgh", "abCdefgh"])]);
   });
 
   const SCENES = [3, 4].flatMap((sites) => [0, 5, 40].flatMap((ms) => [1, 2, 3].map((seed) => [sites, ms, seed])));
@@ -243,22 +245,43 @@ describe("links", () => {
     },
   );
 
-  it("[CNF400] leave the broadcasts of a short outage to the first round", () => {
-    const { cluster, peers, editors } = start(3);
-    pause(cluster, [peers[2]], true);
-    change(editors[0].doc, "a");
+  it("[CNF400] record two sites that answer one request of their hub, although neither lacked anything", () => {
+    const star = { dials: (earlier) => earlier.slice(0, 1), config: { repairPushBytesMax: 0 } };
+    const { cluster, peers, editors } = start(3, 1, star);
+    pause(cluster, [peers[0]], true);
+    change(editors[1].doc, "a");
     change(editors[2].doc, "c");
-    cluster.run(100);
-    // The first rounds are lost, so the gap in the ordinals is filled first.
-    cluster.alters = (message) => (message.type === "digest" ? [] : message);
-    pause(cluster, [peers[2]], false);
-    cluster.until(() => cluster.linksOf(peers[2], peers[0]).length > 0, 60_000);
-    cluster.run(10);
-    new Editor(cluster, peers[0], "other").type("x");
-    cluster.run(1_000);
-    cluster.alters = undefined;
-    cluster.until(() => cluster.equal, 120_000);
+    cluster.run(5_000);
+    const held = new Set();
+    cluster.loses = ({ from, messages }) =>
+      void (messages().some(({ type }) => type === "documents") && held.add(from));
+    cluster.stalls = (from) => held.has(from);
+    pause(cluster, [peers[0]], false);
+    cluster.until(() => held.size === 2, 60_000);
+    cluster.flow();
+    cluster.until(() => cluster.equal, 60_000);
     expect(pairsIn(cluster)).toEqual(["AC"]);
+  });
+
+  it("[CNF400] do not pass on a site's deletion without its replacement", () => {
+    const { cluster, peers, editors } = start(3, 1, { dials: (earlier) => earlier.slice(-1) });
+    const [first, middle, last] = peers;
+    pause(cluster, [middle], true);
+    change(editors[0].doc, "a");
+    change(editors[1].doc, "c");
+    cluster.run(5_000);
+    // The last peer has its link, but no round yet.
+    cluster.loses = ({ from, to, messages }) =>
+      [from, to].includes(last) && messages().some(({ type }) => type === "nodes-ask");
+    cluster.stalls = (from) => from === first;
+    pause(cluster, [middle], false);
+    cluster.until(() => last.facts("link-up").length > 0, 60_000);
+    cluster.flow();
+    cluster.until(() => textOf(middle, "n", cluster.now) === "AbCdefgh", 60_000);
+    cluster.run(10);
+    expect(textOf(last, "n", cluster.now)).toBe(TEXT);
+    cluster.loses = () => false;
+    cluster.until(() => cluster.equal, 120_000);
   });
 
   it("[CNF402] record nothing about connected editors, even if a round brings their keystrokes", () => {
