@@ -25,7 +25,7 @@ import type { EditTarget, EditedRoot, LateContent, RecordedEdit } from "@yarrow/
 import type { HiddenByWrite } from "@yarrow/content/conflicts";
 import { isAlive, lastDeletion, writtenIncarnation, YarrowError } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
-import { decodeFence, decodeStateVector, findState, mergeUpdates, readSince } from "@yarrow/replica";
+import { decodeFence, decodeStateVector, encodeStateOf, findState, mergeUpdates, readSince } from "@yarrow/replica";
 import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
 import { loadDoc, skipTombstones } from "@yarrow/replica/content";
 import * as Y from "yjs";
@@ -287,7 +287,7 @@ function targetOf(
 
 function preparedOf(
   name: string,
-  { base, isPlain = false }: ContentEdit,
+  { base, format, isPlain = false }: ContentEdit,
   current: Current,
   parts: readonly Uint8Array[],
   recorded: RecordedEdit<EditedRoot>,
@@ -312,6 +312,10 @@ function preparedOf(
     hides: hidden && hidden.clients.size + overwritten.length > 0 ? { hidden, overwritten, client } : undefined,
     repeatBase: recorded.client === undefined ? undefined : formatBase(current),
     madeOn: parts === current.parts ? current.fingerprint : undefined,
+    basis:
+      format === "json" || format === "merge-patch"
+        ? undefined
+        : { kind: "state", state: encodeStateOf(current.parts) },
     incarnation,
     stateVector,
     doc: recorded.edited,

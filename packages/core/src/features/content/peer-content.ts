@@ -292,6 +292,7 @@ export class PeerContent {
       stateVector,
       sender,
       madeOn,
+      basis: answer.basis,
       removesBlocks: removal !== undefined && request.format !== "merge-patch",
       wantsTransition,
       ends: own,
