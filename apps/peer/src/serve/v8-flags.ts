@@ -30,6 +30,8 @@ const FLAGS = [
   // By default a function is called 3,000 times before TurboFan optimizes it, and 400 times before Maglev does.
   `--invocation-count-for-turbofan=${TURBOFAN_CALLS}`,
   "--invocation-count-for-maglev=100",
+  // A finished compilation would keep its memory until a compiler thread is free to release it: 30 MiB more at the peak.
+  "--no-maglev-destroy-on-background",
   // Each thread collects garbage itself after a longer idle period instead; see `base/memory/idle-gc.ts` in the core.
   "--expose-gc",
 ];
@@ -42,31 +44,31 @@ const FLAGS = [
 const NO_MEMORY_REDUCER = { flag: "--memory-reducer-gc-count=0", uptimeSecondsMax: 7 } as const;
 
 /**
- * How much garbage the heap may gather between full collections. With the reducer finished, V8 would grow a small heap
- * in small steps, which costs 20 % more CPU with 100 writers. A fixed percentage that is large enough for a small heap
+ * How much garbage the heap may gather between full collections. Under live edits that cause frequent collections, a
+ * small amount would cost 20 % more CPU with 100 writers. A fixed percentage that is large enough for a small heap
  * would multiply the memory of every session.
  */
-const GARBAGE_BYTES = 64 * 1024 * 1024;
+const GARBAGE_BYTES = { usual: 24 * 1024 * 1024, saturated: 64 * 1024 * 1024 } as const;
 /**
  * Below the minimum, a large heap would be collected too often. A percentage applies to the next collection's heap, which
  * doubles under the first load, so a higher maximum would then allow twice the garbage.
  */
 const GROWTH_PERCENT = { min: 50, max: 200 } as const;
 /**
- * The size at which Node 22 stops growing the young generation. Node 24 goes on to 128 MiB, which saves little time
- * unless short-lived data outgrows this size; see {@link needsLargerYoungGeneration}.
+ * The size at which the young generation stops growing. Node 22 goes on to 32 MiB and Node 24 to 128 MiB, which saves
+ * little time unless short-lived data outgrows this size; see {@link needsLargerYoungGeneration}.
  */
-const YOUNG_BYTES_MAX = 32 * 1024 * 1024;
+const YOUNG_BYTES_MAX = 16 * 1024 * 1024;
 /**
  * The least size of each half of a worker thread's young generation. The growth factor that limits the main thread
  * applies to all threads, and would hold them at V8's 1 MiB. Every decoded page would then reach the old generation,
  * which doubles the cost of decoding it.
  */
 const THREAD_SEMI_SPACE_MIB = 8;
-/** Full collections that are further apart cost too little to be worth a larger young generation. */
+/** Full collections that are further apart cost too little to be worth a larger heap. */
 const FREQUENT_COLLECTION_MS = 5_000;
 /** This many writes through an API between two full collections are an import, which promotes as much at any size. */
-const IMPORT_WRITES = 1_000;
+const IMPORT_WRITES = 100;
 
 /**
  * Under a memory limit up to `limitBytes`, which is that of `isMemorySmall` in the core, memory goes before speed. Each
@@ -79,6 +81,8 @@ const SMALL_MEMORY = {
   /** Each compiler thread keeps the memory of its largest compilation. This saves about 14 MiB in an import. */
   flag: "--no-maglev-inlining",
 } as const;
+
+type Load = keyof typeof GARBAGE_BYTES;
 
 let isMemorySmall = false;
 let youngGrowthFactor = 2;
@@ -94,16 +98,16 @@ export function setV8Flags(): void {
   if (process.uptime() < NO_MEMORY_REDUCER.uptimeSecondsMax) setFlagsFromString(NO_MEMORY_REDUCER.flag);
   let oldBytes = oldGenerationBytes();
   let mayGrowYoung = false;
-  let collectedAtMs = 0;
-  setHeapGrowth(oldBytes);
+  let collectedAtMs = Number.NEGATIVE_INFINITY;
+  setHeapGrowth(oldBytes, "usual");
   limitYoungGeneration(mayGrowYoung);
   new PerformanceObserver((entries) => {
     const bytesBefore = oldBytes;
     oldBytes = oldGenerationBytes();
     if (entries.getEntries().some(isFullCollection)) {
-      setHeapGrowth(oldBytes);
-      const sinceLastMs = performance.now() - collectedAtMs;
-      mayGrowYoung = needsLargerYoungGeneration(bytesBefore - oldBytes, oldBytes, sinceLastMs, apiWrites);
+      const load = loadOf(performance.now() - collectedAtMs, apiWrites);
+      setHeapGrowth(oldBytes, load);
+      mayGrowYoung = needsLargerYoungGeneration(bytesBefore - oldBytes, oldBytes, load);
       collectedAtMs = performance.now();
       apiWrites = 0;
     }
@@ -111,9 +115,14 @@ export function setV8Flags(): void {
   }).observe({ type: "gc" });
 }
 
+/** Judges the load at a full collection, from the time and the writes through an API since the last one. */
+export function loadOf(sinceLastMs: number, writes: number): Load {
+  return sinceLastMs < FREQUENT_COLLECTION_MS && writes < IMPORT_WRITES ? "saturated" : "usual";
+}
+
 /** By how many percent a heap with this much live data may grow before the next full collection. */
-export function heapGrowthPercent(liveBytes: number): number {
-  const percent = Math.round((100 * budgetOf(GARBAGE_BYTES)) / liveBytes);
+export function heapGrowthPercent(liveBytes: number, load: Load): number {
+  const percent = Math.round((100 * budgetOf(GARBAGE_BYTES[load])) / liveBytes);
   return Math.min(GROWTH_PERCENT.max, Math.max(GROWTH_PERCENT.min, percent));
 }
 
@@ -122,14 +131,8 @@ export function heapGrowthPercent(liveBytes: number): number {
  * this, because one batch is larger than the young generation. Short sessions fill it too, but slowly, and outlive a
  * young generation of any size.
  */
-export function needsLargerYoungGeneration(
-  freedBytes: number,
-  liveBytes: number,
-  sinceLastMs: number,
-  writes = 0,
-): boolean {
-  if (writes >= IMPORT_WRITES) return false;
-  return sinceLastMs < FREQUENT_COLLECTION_MS && freedBytes > Math.max(liveBytes, YOUNG_BYTES_MAX);
+export function needsLargerYoungGeneration(freedBytes: number, liveBytes: number, load: Load): boolean {
+  return load === "saturated" && freedBytes > Math.max(liveBytes, YOUNG_BYTES_MAX);
 }
 
 /** A listener for the peer's facts, by which an import is told from saturated writers. */
@@ -148,8 +151,8 @@ export function exposedGc(): NodeJS.GCFunction | undefined {
 }
 
 /** V8 reads the flag at the end of each full collection, so the value that is set after one applies after the next. */
-function setHeapGrowth(liveBytes: number): void {
-  const percent = isMemorySmall ? SMALL_MEMORY.growthPercent : heapGrowthPercent(liveBytes);
+function setHeapGrowth(liveBytes: number, load: Load): void {
+  const percent = isMemorySmall ? SMALL_MEMORY.growthPercent : heapGrowthPercent(liveBytes, load);
   setFlagsFromString(`--heap-growing-percent=${percent}`);
 }
 

@@ -2,7 +2,12 @@ import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, it, vi } from "vitest";
-import { heapGrowthPercent, needsLargerYoungGeneration, youngGrowthFactorFor } from "../../src/serve/v8-flags.ts";
+import {
+  heapGrowthPercent,
+  loadOf,
+  needsLargerYoungGeneration,
+  youngGrowthFactorFor,
+} from "../../src/serve/v8-flags.ts";
 
 it.each([0, 256e6])("the flags for V8 are known to this Node, with a memory limit of %d", async (limit) => {
   const module = fileURLToPath(new URL("../../src/serve/v8-flags.ts", import.meta.url));
@@ -35,21 +40,26 @@ it("a start-up so slow that V8's memory reducer has begun does not crash", async
 });
 
 it.each([
-  [0, 16, 200],
-  [0, 64, 100],
-  [0, 1024, 50],
-  [512, 16, 100],
-])("with a memory limit of %d MiB, a heap of %d MiB may grow by %d percent", (limit, live, percent) => {
-  const constrained = vi.spyOn(process, "constrainedMemory").mockReturnValue(limit * 2 ** 20);
-  expect(heapGrowthPercent(live * 2 ** 20)).toBe(percent);
-  constrained.mockRestore();
-});
+  [0, "usual", 16, 150],
+  [0, "usual", 64, 50],
+  [0, "saturated", 16, 200],
+  [0, "saturated", 64, 100],
+  [0, "saturated", 1024, 50],
+  [512, "saturated", 16, 100],
+])(
+  "with a memory limit of %d MiB and %s load, a heap of %d MiB may grow by %d percent",
+  (limit, load, live, percent) => {
+    const constrained = vi.spyOn(process, "constrainedMemory").mockReturnValue(limit * 2 ** 20);
+    expect(heapGrowthPercent(live * 2 ** 20, load)).toBe(percent);
+    constrained.mockRestore();
+  },
+);
 
 it.each([
-  [16, false, 2],
-  [31.5, false, 1],
+  [8, false, 2],
+  [15.5, false, 1],
   [64, false, 1],
-  [32, true, 2],
+  [16, true, 2],
 ])("a young generation of %d MiB that may outgrow its limit (%s) grows by a factor of %d", (size, mayGrow, factor) => {
   expect(youngGrowthFactorFor(size * 2 ** 20, mayGrow)).toBe(factor);
 });
@@ -72,7 +82,7 @@ it("the young generation stops growing, however much long-lived data passes thro
   const words = ["--predictable", "--input-type=module", "-e", script, module];
   const { stdout, stderr } = await promisify(execFile)(process.execPath, words);
   expect(stderr).toBe("");
-  // The size would double from 32 MiB, and also counts pages that a collection has yet to release.
+  // Loading the sources has taken it to 32 MiB. That would double, and also counts pages that are yet to be released.
   expect(Number(stdout)).toBeLessThan(63 * 2 ** 20);
 });
 
@@ -117,16 +127,16 @@ it("the young generation grows past that limit when short-lived data keeps outli
 
 it.each([
   [64, 30, true],
-  [20, 15, false],
+  [15, 10, false],
   [90, 180, false],
 ])("after a collection that frees %d MiB and keeps %d MiB, the young generation may grow: %s", (freed, live, may) => {
-  expect(needsLargerYoungGeneration(freed * 2 ** 20, live * 2 ** 20, 1_000)).toBe(may);
+  expect(needsLargerYoungGeneration(freed * 2 ** 20, live * 2 ** 20, loadOf(1_000, 0))).toBe(may);
 });
 
 it("the young generation does not grow for an import", () => {
-  expect(needsLargerYoungGeneration(64 * 2 ** 20, 30 * 2 ** 20, 1_000, 6_000)).toBe(false);
+  expect(needsLargerYoungGeneration(64 * 2 ** 20, 30 * 2 ** 20, loadOf(1_000, 600))).toBe(false);
 });
 
 it("the young generation does not grow for garbage that gathers slowly", () => {
-  expect(needsLargerYoungGeneration(64 * 2 ** 20, 30 * 2 ** 20, 20_000)).toBe(false);
+  expect(needsLargerYoungGeneration(64 * 2 ** 20, 30 * 2 ** 20, loadOf(20_000, 0))).toBe(false);
 });
