@@ -4,6 +4,8 @@ import { expect, test } from "vitest";
 import { sweep } from "@yarrow/testing/rounds";
 import { selectContenders, selectRows } from "../src/workloads/compare/compare.ts";
 import { measureCrash } from "../src/workloads/compare/crash.ts";
+import { openingLabels } from "../src/workloads/compare/day-rows.ts";
+import { silent } from "../src/output/progress.ts";
 import { CONTENDERS, type Line, judge, rowOf } from "../src/workloads/compare/lines.ts";
 import { floorCluster, yarrowCluster } from "../src/workloads/compare/clusters.ts";
 import { secureCluster } from "../src/workloads/compare/secure-cluster.ts";
@@ -79,4 +81,14 @@ test.each(
   expect([keys.isCutOff, isReturnCutOff]).toEqual([false, false]);
   // The latency of no cursors at all is NaN.
   expect(cursors.p50Ms).toBeGreaterThan(0);
+});
+
+test("the day on three servers also shows uploading and opening together", async () => {
+  const [row] = selectRows(["day-cluster"]);
+  const sizes = { tabs: [9], daySeconds: 0.5, runs: 1 };
+  const lines = await row.measure({ sizes, contenders: [floorCluster], progress: silent });
+  const secondsOf = (label) => lines.find(({ what }) => what === label).found.get(floorCluster.name);
+  const { upload, open, both } = openingLabels(9);
+  expect(secondsOf(both)).toBeGreaterThan(0);
+  expect(secondsOf(both)).toBe(secondsOf(upload) + secondsOf(open));
 });

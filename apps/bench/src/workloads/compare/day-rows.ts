@@ -58,11 +58,12 @@ export function dayLabel(tabs: number, figure: Figure): string {
 }
 
 /** The labels of the lines with the CPU time before typing starts. */
-export function openingLabels(tabs: number): Record<"upload" | "open", string> {
+export function openingLabels(tabs: number): Record<"upload" | "open" | "both", string> {
   const documents = Math.ceil(tabs / TABS_PER_DOCUMENT);
   return {
     upload: `upload ${formatCell(documents)} documents, CPU seconds`,
     open: `open them in ${formatCell(tabs - documents)} more tabs, CPU seconds`,
+    both: `upload and open ${formatCell(documents)} documents together, CPU seconds`,
   };
 }
 
@@ -116,11 +117,14 @@ function runLines(days: readonly Day[], figure: Figure, tabs: number, runs: numb
   });
 }
 
+/** Only the sum compares like with like, because servers copy a document to their other nodes in different phases. */
 function openingLines(days: readonly Day[], tabs: number): Line[] {
-  const [table, { upload, open }] = ["Uploading and opening", openingLabels(tabs)];
+  const table = "Uploading and opening";
+  const { upload, open, both } = openingLabels(tabs);
   return [
     { table, what: upload, found: byName(days, ({ uploadSeconds }) => uploadSeconds) },
     { table, what: open, found: byName(days, ({ openSeconds }) => openSeconds) },
+    { table, what: both, found: byName(days, ({ uploadSeconds, openSeconds }) => uploadSeconds + openSeconds) },
   ];
 }
 
