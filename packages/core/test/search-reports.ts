@@ -2,7 +2,7 @@
 import { Replica } from "@yarrow/replica";
 import { SearchReports } from "@yarrow/replica/src/searches/search-reports.ts";
 
-/** A changed report is sent with one of the next four beats, and then passes a chain of two links. */
+/** A changed report can miss the beats of 100 ms on each of two links, and requested beats are 15 ms apart. */
 const BEATS_PER_REPORT = 16;
 
 export class ReportWatch {
@@ -28,10 +28,17 @@ export class ReportWatch {
     };
   }
 
-  /** A condition that holds once the follower has been sent a report of the present state on each of its links. */
-  reported({ peerId }, links = 1) {
+  /**
+   * A condition that holds once the follower has been sent a report of the present state on each of its links. Each
+   * call asks for a beat, because an idle link carries few.
+   */
+  reported(follower, links = 1) {
+    const { peerId } = follower;
     const end = (this.#beats.get(peerId) ?? 0) + links * BEATS_PER_REPORT;
-    return () => (this.#beats.get(peerId) ?? 0) >= end;
+    return () => {
+      follower.waitUntilFresh({ maxLagMs: 0, timeoutMs: 0 }).catch(() => undefined);
+      return (this.#beats.get(peerId) ?? 0) >= end;
+    };
   }
 
   close() {

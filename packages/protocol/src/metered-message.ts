@@ -15,6 +15,8 @@ export interface BeatAsk {
   readonly maxLagMs: number;
   /** How many more times a follower may pass the request on. */
   readonly hops: number;
+  /** The request must not be passed on over a metered link. */
+  readonly sparesMetered?: boolean;
 }
 
 /** Changes the documents for which the sender takes awareness to `origin`. The offer lasts as long as the link. */
@@ -30,9 +32,12 @@ export interface InterestOffer {
   readonly removed: readonly DocumentKey[];
 }
 
+/** Precedes the hops of a request that spares metered links. Other trailing bytes belong to a later version. */
+const UNMETERED_MARKER = 11;
+
 export function encodeMetered(encoder: Encoder, message: MeteredMessage): void {
+  if (message.type === "beat-ask") return encodeBeatAsk(encoder, message);
   uint(encoder, message.hops);
-  if (message.type === "beat-ask") return uint(encoder, message.maxLagMs);
   raw(encoder, fromHex(message.origin));
   uint(encoder, message.relays ? 1 : 0);
   uint(encoder, message.everything ? 1 : 0);
@@ -40,7 +45,7 @@ export function encodeMetered(encoder: Encoder, message: MeteredMessage): void {
 }
 
 export function decodeMetered(type: string, reader: Reader): MeteredMessage | undefined {
-  if (type === "beat-ask") return { type, hops: reader.varUint(), maxLagMs: reader.varUint() };
+  if (type === "beat-ask") return decodeBeatAsk(reader);
   if (type !== "interest-offer") return undefined;
   const keys = (): DocumentKey[] => read.list(reader, 8, INTEREST_KEYS_MAX, () => reader.hex(8) as DocumentKey);
   return {
@@ -52,4 +57,20 @@ export function decodeMetered(type: string, reader: Reader): MeteredMessage | un
     added: keys(),
     removed: keys(),
   };
+}
+
+/** To a peer that ignores the last field, a request that spares metered links has no hops left. */
+function encodeBeatAsk(encoder: Encoder, { hops, maxLagMs, sparesMetered }: BeatAsk): void {
+  uint(encoder, sparesMetered ? 0 : hops);
+  uint(encoder, maxLagMs);
+  if (!sparesMetered) return;
+  uint(encoder, UNMETERED_MARKER);
+  uint(encoder, hops);
+}
+
+function decodeBeatAsk(reader: Reader): BeatAsk {
+  const hops = reader.varUint();
+  const maxLagMs = reader.varUint();
+  if (reader.remaining < 2 || reader.byte() !== UNMETERED_MARKER) return { type: "beat-ask", hops, maxLagMs };
+  return { type: "beat-ask", hops: reader.varUint(), maxLagMs, sparesMetered: true };
 }

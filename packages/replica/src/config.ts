@@ -146,8 +146,8 @@ export interface ReplicaConfig extends EngineLimits {
   /** Longest interval between root digests. Higher: lost updates are noticed later. Lower: more messages. */
   readonly digestIntervalMs: number;
   /**
-   * Interval of the heartbeats from which followers measure their lag. Higher: the measured lag is less precise, by the
-   * same amount. Lower: more messages to each follower. Heartbeats write nothing to disk.
+   * Shortest interval between the heartbeats that follow a writer's changes. Higher: a busy follower's lag is less
+   * precise, by the same amount. Lower: more messages to each follower. Heartbeats write nothing to disk.
    */
   readonly beatIntervalMs: number;
   /** Shortest interval between a follower's lag reports. Higher: a writer's `status` shows the lag later. */

@@ -45,8 +45,6 @@ const CHECKPOINT_MS = 300_000;
 const BOUNDS_MS = 30_000;
 /** The share of severe hours that have a malicious peer. */
 const HOSTILE_SHARE = 0.5;
-/** Beats only tell followers their lag. At the production rate they would dominate the simulation. */
-const BEAT_MS = 5_000;
 /** Periodic work runs at half its usual rate, which also shows that correctness does not need the full rate. */
 const SELDOM: Partial<ReplicaConfig> = {
   digestIntervalMs: 30_000,
@@ -63,7 +61,7 @@ export function simulateHour(options: HourOptions): HourReport {
   const cluster = new Cluster({
     seed,
     adversarial: draw.chance(0.3),
-    replicaConfig: { ...drawConfig(draw), ...drawGossip(new Generator(seed, 4)), beatIntervalMs: BEAT_MS },
+    replicaConfig: { ...drawConfig(draw), ...drawGossip(new Generator(seed, 4)) },
     linkBudgetBytes: draw.pick([512, 4_096, 4_096, 1_048_576]),
     print,
     severe: options.severe ?? seed % 3 === 0,

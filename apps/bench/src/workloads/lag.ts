@@ -118,6 +118,8 @@ async function measure(run: Run, seconds: number, progress: Progress): Promise<S
   await waitUntil(() => run.truth.settled);
   await during("idle", all, () => pause(seconds * 100));
   await during("follower suspended and resumed", further, async () => {
+    // After an idle time, the reported lag would also count the time since the last request.
+    await run.write(200);
     process.kill(first.pid, "SIGSTOP");
     await run.write(1_500);
     process.kill(first.pid, "SIGCONT");

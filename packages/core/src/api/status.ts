@@ -86,7 +86,10 @@ export interface PeerStatus {
   /** Replica acknowledgements: how many are required, which peers send them, and which edits are waiting. */
   readonly copies: CopiesStatus;
   readonly query: QueryStatus;
-  /** An upper bound on the replication lag behind the writers that this peer follows; 0 on a writer. */
+  /**
+   * An upper bound on the replication lag behind the writers that this peer follows; 0 on a writer. On an idle follower
+   * it grows to 5 s between heartbeats. `waitUntilFresh`, `GET /status` and the metrics have it measured again.
+   */
   readonly lag: LagStatus;
   /** Whether all links are paused, by an operator or because of `apart`. */
   readonly paused: boolean;
@@ -261,8 +264,8 @@ export interface LinkStatus {
   readonly congested: boolean;
   /**
    * An upper bound on how far this peer lags behind the other. On a link that a follower replicates from, heartbeats
-   * measure it to within a few tens of ms. On other links it is 0 if the peers were equal at the last comparison, and
-   * otherwise the time since they last were.
+   * measure it. On other links it is 0 if the peers were equal at the last comparison, and otherwise the time since
+   * they last were.
    */
   readonly lagMs: number | undefined;
   /**
@@ -273,7 +276,7 @@ export interface LinkStatus {
   readonly bytesBehind: number | undefined;
   /** The time since this peer was last verified to have everything that the other had. */
   readonly verifiedMs: number | undefined;
-  /** The lag that a follower at the other end reports about itself, roughly once a second. */
+  /** The lag that a follower at the other end reports about itself, every 1 to 5 s. */
   readonly follower: LinkLagStatus["follower"];
   /** The other peer's role. Undefined while there is no link. */
   readonly role: Role | undefined;

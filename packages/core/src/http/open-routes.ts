@@ -5,12 +5,16 @@ import type { CorsHeaders } from "./cors.ts";
 import { answerOptions, READ_METHODS, withoutLastSlash } from "./http.ts";
 import { answerJson, targetOf } from "../base/network/http-messages.ts";
 import type { Target } from "../base/network/http-messages.ts";
+import { HEALTH_CHECK_WAIT_MS } from "../engine/lag-meter.ts";
+import type { LagDemand } from "../engine/lag-meter.ts";
 import { splitSpacePath } from "./space-path.ts";
 import type { PeerStatus } from "../api/status.ts";
 
 export interface OpenTargets {
   /** Returns why the peer is not ready, or undefined if it is. */
   readonly notReady: (maxLagMs: number | undefined, space: string | undefined) => string | undefined;
+  /** Never rejects. */
+  readonly measureLag: (demand: LagDemand, space: string | undefined) => Promise<void>;
   /** The body of `GET /writers`. */
   readonly writers: (space: string | undefined) => object;
   /** Whether a request can name a space, with `/NAME/readyz` or `?space=NAME`. */
@@ -114,7 +118,17 @@ function respondReady(
   const maxLagMs = readMaxLag(search);
   if (Number.isNaN(maxLagMs))
     return answerJson(response, 400, { error: "maxLagMs must be a whole number of ms, given once" });
-  const reason = targets === undefined ? "starting" : targets.notReady(maxLagMs, space);
+  if (targets === undefined) return answerReady(response, "starting");
+  const answer = (): void => answerReady(response, targets.notReady(maxLagMs, space));
+  if (maxLagMs === undefined) return answer();
+  // Only a peer that has closed during the wait cannot say whether it is ready.
+  targets
+    .measureLag({ maxLagMs, timeoutMs: HEALTH_CHECK_WAIT_MS }, space)
+    .then(answer)
+    .catch(() => answerReady(response, "stopping"));
+}
+
+function answerReady(response: ServerResponse, reason: string | undefined): void {
   return reason === undefined
     ? answerJson(response, 200, { status: "ready" })
     : answerJson(response, 503, { status: reason });

@@ -21,6 +21,7 @@ import type { PeerContent } from "../features/content/peer-content.ts";
 import type { DocumentState, ImportStateOptions } from "../api/transfer.ts";
 import type { MemberAdmin } from "../members/member-admin.ts";
 import type { Peer } from "../api/peer.ts";
+import type { LagDemand } from "../engine/lag-meter.ts";
 import type { PeerOptions } from "../api/options.ts";
 import type { Queries } from "../features/query/queries.ts";
 import type { ListParts } from "../features/records/list-records.ts";
@@ -84,6 +85,8 @@ export interface HostSources {
   readonly isStalled: () => boolean;
   /** Why an ephemeral peer serves only operators: it lacks documents and revocations, or is leaving. */
   readonly refusesUsers: () => string | undefined;
+  /** Call it before the replication lag is read. Never rejects. */
+  readonly measureLag: (demand: LagDemand) => Promise<void>;
   /** Pings every open link. */
   readonly probeLinks: () => void;
   /** Returns a URL that opens the console, or undefined if the peer is not listening on an admin address. */

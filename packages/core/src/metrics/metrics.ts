@@ -344,7 +344,7 @@ export const METRICS = {
   },
   yarrow_follower_lag_seconds: {
     kind: "gauge",
-    help: "Upper bound on a linked follower's replication lag, which it reports about once per second",
+    help: "Upper bound on a linked follower's replication lag, which it reports every 1 to 5 s",
     worry: "above what its readers can tolerate",
     labels: ["peer_id"],
   },

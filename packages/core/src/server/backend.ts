@@ -3,6 +3,7 @@ import type { Socket } from "node:net";
 import type { PeerStatus } from "../api/status.ts";
 import { isEncrypted } from "../base/network/http-messages.ts";
 import type { Problems } from "../base/monitoring/problems.ts";
+import type { LagDemand } from "../engine/lag-meter.ts";
 import type { BridgeUpgrade } from "../http/control-server.ts";
 import type { Api } from "../http/respond.ts";
 import type { IncomingEndpoint, LinkGuard } from "../links/link-guard.ts";
@@ -34,6 +35,8 @@ export interface Backend {
   readonly bridge: BridgeUpgrade;
   /** Returns why clients should go elsewhere, or undefined if they can be served. */
   readonly notReady: (maxLagMs: number | undefined, space: string | undefined) => string | undefined;
+  /** Call it before the replication lag is read. Without a space, it measures all. Never rejects. */
+  readonly measureLag: (demand: LagDemand, space?: string) => Promise<void>;
   readonly writers: (space: string | undefined) => Pick<PeerStatus, "role" | "writers" | "upstream">;
 }
 

@@ -113,6 +113,7 @@ export class Endpoints {
       router,
       hasSpaces: router !== undefined,
       notReady: backend.notReady,
+      measureLag: backend.measureLag,
       diskRefusal: backend.diskRefusal,
       writers: (space) => describeWriters(backend.writers(space)),
       // Without authentication, the port lets a client open a document by name, but not list all documents.

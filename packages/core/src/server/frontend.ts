@@ -6,6 +6,7 @@ import type { UpgradeOptions } from "../api/sessions.ts";
 import type { HostPort } from "../base/network/host-port.ts";
 import { AdminAddress, MetricsAddress } from "../http/admin-address.ts";
 import type { MetricsSettings } from "../http/admin-address.ts";
+import { LAG_FOR_DISPLAY } from "../engine/lag-meter.ts";
 import type { AdminKeys } from "../http/admin-server.ts";
 import { readAdminToken } from "../http/admin-token.ts";
 import { loadApi } from "../http/api.ts";
@@ -73,7 +74,8 @@ export class ProcessFrontend implements Frontend {
     return this.#metricsAddress.url;
   }
 
-  metrics(): Promise<string> {
+  async metrics(): Promise<string> {
+    await this.#backend.measureLag(LAG_FOR_DISPLAY);
     return this.#metrics.text();
   }
 

@@ -31,6 +31,7 @@ import type { Delays } from "../base/time/delays.ts";
 import { PeerListeners } from "../engine/peer-listeners.ts";
 import { formatKey } from "../members/credentials.ts";
 import type { PeerCredentials } from "../members/credentials.ts";
+import type { LagDemand } from "../engine/lag-meter.ts";
 import type { Backend } from "../server/backend.ts";
 import { EarlyRequests } from "../server/early-requests.ts";
 import { ProcessFrontend } from "../server/frontend.ts";
@@ -365,9 +366,15 @@ export class Host {
       bridge: createBridgeRouter(directory, undefined),
       notReady: (...asked) =>
         this.#closing !== undefined && this.#parts.options.ephemeral ? "stopping" : this.readiness.notReady(...asked),
+      measureLag: (demand, space) => this.#measureLag(demand, space),
       writers: (space = "") =>
         directory.find(`${space}/`)?.writers(undefined) ?? { role: this.role, writers: [], upstream: [] },
     };
+  }
+
+  async #measureLag(demand: LagDemand, space: string | undefined): Promise<void> {
+    const backends = space === undefined ? this.directory.running() : [this.directory.find(`${space}/`)];
+    await Promise.all(backends.flatMap((backend) => backend?.measureLag(demand) ?? []));
   }
 
   #createApi(audience: Audience, within: string | undefined): Backend["operatorApi"] {
@@ -376,6 +383,7 @@ export class Host {
       peer: this.peer,
       metrics,
       log,
+      measureLag: (demand: LagDemand) => this.#measureLag(demand, undefined),
       probeLinks: () => this.directory.running().forEach(({ sources }) => sources.probeLinks()),
       consoleUrl: (author?: string) => this.frontend.consoleUrl(author),
       stop: () => void this.close("control").catch(ignoreFailedHandOver),

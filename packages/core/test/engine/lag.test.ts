@@ -80,3 +80,21 @@ it(
     expect(await readyz(second, "?maxLagMs=5000")).toMatchObject({ status: 200 });
   },
 );
+
+it("[LAG22] an idle follower measures its lag again for a health check, the status and the metrics", LONG, async () => {
+  const options = { cluster: "lag", discovery: false };
+  const writer = await startPeer(options);
+  const data = temporaryFolder();
+  const follower = await startPeer({ ...options, role: "follower", peers: [writer.url], data });
+  await using control = await connectControl(data);
+  await follower.waitUntilFresh({ maxLagMs: 60_000 });
+  const readers = {
+    health: async (staleMs) => ((await readyz(follower, `?maxLagMs=${staleMs}`)).status === 200 ? 0 : Infinity),
+    status: async () => (await control.status()).lag.lagMs,
+    metrics: async () => 1_000 * Number(/^yarrow_lag_seconds (\S+)/m.exec(await follower.metrics())[1]),
+  };
+  for (const [name, read] of Object.entries(readers)) {
+    await until(() => follower.status().lag.lagMs > 900);
+    expect(await read(900), name).toBeLessThan(900);
+  }
+});

@@ -194,7 +194,7 @@ export class Gossip {
 
   #push(link: Link, message: Broadcast | CoverAsk | Presence, encoded: Uint8Array, now: number): void {
     const traffic = trafficOf(message);
-    if (message.type !== "presence") link.meter?.pushed(now);
+    if (message.type !== "presence") link.pushed(now);
     if (!link.isFull(encoded.length, traffic) && link.reserve(encoded.length))
       return message.type === "presence" ? link.pushPresence(encoded) : link.outgoing.push(encoded, traffic);
     if (message.type === "broadcast") {

@@ -11,6 +11,7 @@ import type { ReplicaConfig } from "../config.ts";
 import type { Effect } from "../effect.ts";
 import type { AwaitFresh, AwaitToken, RequestId } from "../event.ts";
 import type { Lag } from "./lag.ts";
+import type { LagProbe } from "./lag-probe.ts";
 import { decodeToken } from "./token.ts";
 import type { Token } from "./token.ts";
 
@@ -24,7 +25,8 @@ export interface FreshReadsParts {
   readonly config: ReplicaConfig;
   readonly catalog: Catalog;
   readonly clusterId: () => ClusterId | undefined;
-  readonly lag: Pick<Lag, "lagMs" | "metered">;
+  readonly lag: Pick<Lag, "lagMs" | "asks">;
+  readonly lagProbe: Pick<LagProbe, "expect">;
   readonly emit: (effect: Effect) => void;
 }
 
@@ -33,7 +35,7 @@ export class FreshReads {
   readonly #waits = new Map<RequestId, Wait>();
   readonly #byName = new Map<string, Set<RequestId>>();
   readonly #fresh = new Set<RequestId>();
-  /** When the waits for a low lag next ask for a beat, which a metered link does not send by itself. */
+  /** When the waits for a low lag next ask for a beat. Unlike the probe, they also ask across metered links. */
   #askAt = 0;
 
   constructor(parts: FreshReadsParts) {
@@ -67,6 +69,7 @@ export class FreshReads {
   }
 
   startFresh({ request, maxLagMs, timeoutMs }: AwaitFresh, now: number): void {
+    this.#parts.lagProbe.expect(maxLagMs, now);
     if (this.#isFresh(maxLagMs, now)) return this.#answer(request);
     if (this.#add(request, { deadline: now + timeoutMs, timeoutMs, until: { maxLagMs } })) this.#fresh.add(request);
     this.#askAt = now;
@@ -96,7 +99,7 @@ export class FreshReads {
       if (this.#isFresh(until.maxLagMs, now)) {
         this.#take(request);
         this.#answer(request);
-      } else if (asks) this.#parts.lag.metered.ask(until.maxLagMs);
+      } else if (asks) this.#parts.lag.asks.add(until.maxLagMs);
     }
     for (const [request, wait] of this.#waits) {
       if (now < wait.deadline) continue;

@@ -25,15 +25,30 @@ export interface LinkLagStatus {
   readonly follower: Omit<LinkLagStatus, "verifiedMs" | "follower"> | undefined;
 }
 
-/** The latest lag report of the follower at the other end of a link. */
-export function describeReport({ lag, metered }: Link, now: number, config: ReplicaConfig): LinkLagStatus["follower"] {
-  const said = lag.report;
+/** The longest time between two beats, or two lag reports, on a healthy link that is idle. */
+export function idleIntervalMs({ metered }: Link, config: ReplicaConfig): number {
+  return config.pingIntervalMs + (metered ? config.meteredIdleMs : config.lagReportMs);
+}
+
+/** The latest lag report of the follower at the other end of a link. `ownLagMs` is the lag of this peer. */
+export function describeReport(
+  link: Link,
+  ownLagMs: number | undefined,
+  now: number,
+  config: ReplicaConfig,
+): LinkLagStatus["follower"] {
+  const said = link.lag.report;
   if (said === undefined) return undefined;
   const { lagMs, behind } = said.report;
   // Assume no change between reports. If a report is overdue, add the delay to the lag.
-  const overdueMs = Math.max(0, now - said.at - (metered ? config.meteredIdleMs : config.lagReportMs));
-  // Between the beats of a metered link, the follower's own figure grows.
-  const leastMs = metered ? Math.ceil(now - said.at) : 0;
+  const afterPushAt = (said.pushedAt ?? Number.POSITIVE_INFINITY) + config.lagReportMs;
+  const dueAt = link.metered
+    ? said.at + config.meteredIdleMs
+    : Math.min(afterPushAt, said.at + idleIntervalMs(link, config));
+  const overdueMs = Math.max(0, now - dueAt);
+  // Since its report, the follower may have missed whatever this peer lacks, or anything behind a metered link.
+  const ageMs = Math.ceil(now - said.at);
+  const leastMs = link.metered ? ageMs : Math.min(ageMs, ownLagMs ?? ageMs);
   return {
     lagMs: lagMs === undefined ? undefined : Math.max(leastMs, lagMs + overdueMs),
     updatesBehind: behind?.updates,

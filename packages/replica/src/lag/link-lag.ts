@@ -22,6 +22,15 @@ export interface ReceivedBeat {
   readonly saidAt: number;
 }
 
+/** Why the follower at the other end needs a beat. `beats.ts` decides when it gets one. */
+interface BeatNeeds {
+  isPinged: boolean;
+  /** Its requests since the last answer, with the time of the first. */
+  asked: { readonly at: number; readonly maxLagMs: number } | undefined;
+  /** The time of the latest news that no beat has followed yet. */
+  newsAt: number | undefined;
+}
+
 export class LinkLag {
   readonly stopwatch = new Stopwatch();
   /** When this link opened. Our stopwatch counts from here. */
@@ -34,8 +43,9 @@ export class LinkLag {
   #heldSince: number | undefined;
   /** The writers in the last beat that overtook nothing. */
   #vouched: { readonly writers: readonly BeatWriter[]; readonly at: number } = { writers: [], at: 0 };
-  /** The latest lag report of the follower at the other end. */
-  report: { readonly report: LagReport; readonly at: number } | undefined;
+  needs: BeatNeeds = { isPinged: false, asked: undefined, newsAt: undefined };
+  /** The latest lag report of the follower at the other end, and when the first change after it was pushed. */
+  report: { readonly report: LagReport; readonly at: number; pushedAt?: number } | undefined;
 
   // Receiver state
   #last: Beat | undefined;
@@ -44,7 +54,9 @@ export class LinkLag {
   /** The gap in the last beat that overtook nothing. Every message that follows it was made after that gap. */
   #orderedGap = 0;
   #doubts = 0;
+  /** The earliest time for the next lag report, and whether there is something to report. */
   reportDueAt = 0;
+  isReportOwed = false;
   /** Updates and bytes received by live push since the link was last whole. */
   pushed = { updates: 0, bytes: 0 };
   /** Transit time of the last beat. */

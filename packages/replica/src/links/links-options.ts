@@ -66,5 +66,5 @@ export interface LinksOptions {
   /** Called when a peer that is admitted here admits this writer only as a follower. */
   readonly roleRefused: (peerId: PeerId, now: number) => void;
   /** Called when a ping has been answered. */
-  readonly timed: (link: Link) => void;
+  readonly timed: (link: Link, now: number) => void;
 }

@@ -19,7 +19,7 @@ import { Handshaker } from "./handshaker.ts";
 import { Link } from "./link.ts";
 import type { LinksOptions } from "./links-options.ts";
 import { LINKS_PAUSED, Pauses } from "./pauses.ts";
-import { nextPeriod } from "./periodic.ts";
+import { nextPeriodOn } from "./periodic.ts";
 import { RateLimits } from "./rate-limits.ts";
 import { SendBudget } from "./send-budget.ts";
 import { StatementExchange } from "./statements.ts";
@@ -357,10 +357,11 @@ export class Links {
     link.meter?.heard(message, now);
     switch (message.type) {
       case "ping":
+        link.lag.needs.isPinged = true;
         return link.send({ type: "pong", sequence: message.sequence, stopwatchMs: link.lag.stopwatchMs(now) });
       case "pong":
         link.takePong(message, now);
-        return this.#options.timed(link);
+        return this.#options.timed(link, now);
       case "name":
         return this.#handshaker.takeName(link, message.name);
       case "farewell":
@@ -463,7 +464,7 @@ export class Links {
     } else if (now >= link.pingDueAt) {
       link.sendPing(now);
       if (link.meter?.pinged(now)) this.#options.exchange(link);
-      link.pingDueAt = nextPeriod(now, link.pingWaitMs(config.pingIntervalMs));
+      link.pingDueAt = nextPeriodOn(link, now, link.pingWaitMs(config.pingIntervalMs));
     }
   }
 

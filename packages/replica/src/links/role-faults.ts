@@ -74,7 +74,7 @@ export class RoleFaults {
     emit({ type: "observe", fact: { kind: "role-faults", refusedBy, ahead } });
   }
 
-  /** Beats and dials cause enough steps, except after the last refusal of a peer that has gone. */
+  /** Pings and dials cause enough steps, except after the last refusal of a peer that has gone. */
   nextDeadline(): number {
     if (this.#refusedAt.size === 0) return Number.POSITIVE_INFINITY;
     return Math.max(this.#checkAt, Math.min(...this.#refusedAt.values()) + REFUSAL_MS);

@@ -8,7 +8,7 @@ import type { ReplicaConfig } from "../config.ts";
 import type { Link } from "../links/link.ts";
 import { isEphemeral } from "../links/link.ts";
 import type { Links } from "../links/links.ts";
-import { nextPeriod } from "../links/periodic.ts";
+import { LinkTimers, nextPeriod } from "../links/periodic.ts";
 import { HeldMembers } from "../metered/held-members.ts";
 import type { Roster } from "./roster.ts";
 import type { Views } from "./views.ts";
@@ -45,12 +45,14 @@ export interface ExchangeParts {
 export class Exchange {
   readonly #parts: ExchangeParts;
   readonly #held: HeldMembers;
+  readonly #lists: LinkTimers;
   #tellAt: number;
   #shuffleAt: number;
 
   constructor(parts: ExchangeParts, now: number) {
     this.#parts = parts;
     this.#held = new HeldMembers(parts.config);
+    this.#lists = new LinkTimers(parts.config.addressExchangeMs);
     this.#tellAt = nextPeriod(now, parts.config.addressExchangeMs);
     this.#shuffleAt = now + parts.config.shuffleMs * (0.5 + parts.random());
   }
@@ -159,8 +161,8 @@ export class Exchange {
         .open()
         .filter((link) => link.metered);
       this.#tellMetered(metered, now);
-      if (views.mesh) this.tellAll(now);
     }
+    for (const link of this.#lists.takeDue(this.#parts.links().open(), now)) if (views.mesh) this.tell(link, now);
     if (now >= this.#shuffleAt) {
       this.#shuffleAt = now + config.shuffleMs * (0.5 + this.#parts.random());
       if (!views.mesh) this.#shuffle(now);
@@ -168,7 +170,7 @@ export class Exchange {
   }
 
   nextDeadline(): number {
-    return this.#parts.views.mesh ? this.#tellAt : Math.min(this.#tellAt, this.#shuffleAt);
+    return Math.min(this.#tellAt, this.#parts.views.mesh ? this.#lists.nextDeadline() : this.#shuffleAt);
   }
 
   #tellMetered(links: readonly Link[], now: number): void {

@@ -51,10 +51,6 @@ export class Meter {
   #isUsedSincePing = false;
   #pingedAt: number | undefined;
   #exchangeAt = Number.POSITIVE_INFINITY;
-  /** When a change was last pushed. */
-  pushedAt = Number.NEGATIVE_INFINITY;
-  /** The other side waits for a beat, which is due once this peer's own lag is at most this. */
-  wantedLagMs: number | undefined;
 
   constructor(config: ReplicaConfig, link: Direction, now: number) {
     this.#config = config;
@@ -83,11 +79,6 @@ export class Meter {
     return true;
   }
 
-  pushed(now: number): void {
-    this.pushedAt = now;
-    this.use(now);
-  }
-
   use(now: number): void {
     this.#busySince = Math.min(this.#busySince, now);
     this.#isUsedSincePing = true;
@@ -95,8 +86,7 @@ export class Meter {
 
   heard(message: Message, now: number): void {
     if (!QUIET.has(message.type)) this.use(now);
-    if (message.type === "ping") this.wantedLagMs = Number.POSITIVE_INFINITY;
-    else if (message.type === "pong" && !this.#isUsedSincePing) this.rest();
+    if (message.type === "pong" && !this.#isUsedSincePing) this.rest();
     else if (message.type === "digest" && message.answer && !this.#leads) this.#exchangeAt = this.#nextExchange(now);
   }
 

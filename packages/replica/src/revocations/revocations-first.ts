@@ -127,7 +127,7 @@ export class RevocationsFirst {
 
   #push(link: Link, name: string, encoded: Uint8Array, now: number): void {
     const encoding = this.#holds.get(link)?.encoding;
-    link.meter?.pushed(now);
+    link.pushed(now);
     if (link.outgoing.revocationBytes > QUEUED_BYTES_MAX)
       this.#parts.links.refuse(link, "YARROW_PEER_BUSY", "too many revocations are waiting for this link", now);
     else if (encoding?.name === name) encoding.later.push(encoded);

@@ -48,9 +48,13 @@ export interface ReplicaSearchMark {
   readonly awaited: readonly PeerId[];
 }
 
-/** The shortest time between two beats with a report, and the time after which an unchanged one is repeated. */
+/** After a report of a new position, beats carry no report for this time. */
 const REPORT_MS = 100;
-const REPEAT_MS = 1_000;
+/**
+ * The searches do not say when they advance, so their marks are looked at after a beat, at intervals that double within
+ * these bounds. After that, the beats with the pongs are soon enough.
+ */
+const LOOK_MS = { min: 200, max: 2_000 } as const;
 
 interface LinkState {
   readonly equal: EqualPositions;
@@ -63,7 +67,10 @@ interface LinkState {
   awaitedUpstream?: readonly PeerId[];
   /** The least position that the other peer's log has reached. It reports one rarely, but each broadcast was a row there. */
   reached: ArrivalSequence;
-  lastBeat?: { readonly at: number; readonly progress: SearchProgress };
+  /** The last report in a beat, and when its position was first reported. */
+  reported?: { readonly progress: SearchProgress; readonly since: number };
+  /** When to see whether the other peer's report is out of date. */
+  lookAt?: number | undefined;
 }
 
 export class SearchReports {
@@ -74,6 +81,8 @@ export class SearchReports {
   #own: { readonly searches: Searches; readonly others: OtherWriters } | undefined;
   /** The result of `Searches.done` in this step, which takes time in proportion to the backlog. */
   #done: SearchMarks | undefined;
+  /** The earliest `lookAt` of the links that this step has asked about. */
+  #lookAt = Number.POSITIVE_INFINITY;
 
   constructor(parts: SearchReportsParts) {
     this.#parts = parts;
@@ -129,16 +138,34 @@ export class SearchReports {
     return { position, root, conflicts: Math.min(conflicts, position), authors: Math.min(authors, position), awaited };
   }
 
-  /** Most beats carry no report. */
+  /** Most of a busy writer's beats carry no report. */
   forBeat(link: Link, now: number): SearchProgress | undefined {
     const state = this.#state(link);
-    const last = state.lastBeat;
-    if (last !== undefined && now - last.at < REPORT_MS) return undefined;
+    const last = state.reported;
+    if (last !== undefined && now - last.since < REPORT_MS) {
+      this.#lookLater(link, last.since, now);
+      return undefined;
+    }
     const progress = this.forDigest(link);
     if (progress === undefined) return undefined;
-    if (last !== undefined && now - last.at < REPEAT_MS && isSame(last.progress, progress)) return undefined;
-    state.lastBeat = { at: now, progress };
+    const since = last?.progress.position === progress.position ? last.since : now;
+    state.reported = { progress, since };
+    if (Math.min(progress.conflicts, progress.authors) < progress.position) this.#lookLater(link, since, now);
+    else state.lookAt = undefined;
     return progress;
+  }
+
+  /** Whether a changed report is worth a beat of its own. Call it in every step in which the link can take a beat. */
+  takeNews(link: Link, now: number): boolean {
+    const state = this.#state(link);
+    const { reported, lookAt } = state;
+    if (reported === undefined || lookAt === undefined) return false;
+    if (now < lookAt) {
+      this.#lookAt = Math.min(this.#lookAt, lookAt);
+      return false;
+    }
+    this.#lookLater(link, reported.since, now);
+    return !isSame(reported.progress, this.forDigest(link)!);
   }
 
   /** Call when nothing is staged. */
@@ -176,11 +203,19 @@ export class SearchReports {
 
   wake(now: number): void {
     this.#done = undefined;
+    this.#lookAt = Number.POSITIVE_INFINITY;
     this.#own?.others.wake(now);
   }
 
   nextDeadline(): number {
-    return Number.POSITIVE_INFINITY;
+    return this.#lookAt;
+  }
+
+  #lookLater(link: Link, since: number, now: number): void {
+    const waitMs = Math.max(LOOK_MS.min, now - since);
+    const lookAt = link.metered || waitMs > LOOK_MS.max ? undefined : now + waitMs;
+    this.#state(link).lookAt = lookAt;
+    this.#lookAt = Math.min(this.#lookAt, lookAt ?? Number.POSITIVE_INFINITY);
   }
 
   #advance(link: Link, searches: Searches): void {

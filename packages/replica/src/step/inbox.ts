@@ -197,7 +197,7 @@ export class Inbox {
         searches.take(link, message.progress);
         return lag.takeBeat(link, message, now);
       case "beat-ask":
-        return lag.metered.takeAsk(link, message);
+        return lag.takeAsk(link, message, now);
       case "lag-report":
         return lag.takeReport(link, message, now);
       case "recall":

@@ -7,6 +7,8 @@ import { Cluster, Editor } from "./cluster.ts";
 
 /** Longer than two digests take. */
 const SETTLE_MS = 40_000;
+/** Marks that have stood still for long move on with the beats that answer pings. */
+const PING_MS = 5_100;
 
 /** Stands for the searches of a peer, which are done at once unless they are stuck. */
 class Searches {
@@ -112,11 +114,11 @@ describe("with one writer", () => {
       ends.map((end) => ({ conflicts: end, authors: end })),
     );
     writer.searches.stuckAt = Infinity;
-    scene.run(300);
+    scene.run(PING_MS);
     expect([middle, last].map(unsearchedOf)).toEqual([[], []]);
   });
 
-  it("[CNF35] the marks keep up with a writer that is never idle", () => {
+  it.each([20, 10, 30, 100, 200])("[CNF35] the marks keep up with a writer that edits every %i ms", (everyMs) => {
     const scene = new Scene();
     scene.latencyMs = 40;
     const writer = scene.writer();
@@ -124,13 +126,29 @@ describe("with one writer", () => {
     scene.run(2_000);
     const editor = new Editor(scene, writer, "board");
     const ends = [];
-    for (let frame = 0; frame < 2_000; frame++) {
+    for (let frame = 0; frame < 500; frame++) {
       editor.type("x");
-      scene.run(20);
+      scene.run(everyMs);
       ends.push(endOf(writer));
       writer.searches.stuckAt = ends.at(-25) ?? 0;
     }
     expect(endOf(standby) - markOf(standby)).toBeLessThan(50);
+  });
+
+  it("[CNF35] the marks of a chain follow a search that ends soon after the last change, without waiting for a ping", () => {
+    const scene = new Scene();
+    const writer = scene.writer();
+    const last = scene.follower([scene.follower([writer])]);
+    scene.run(SETTLE_MS);
+    // Five tries, so that pings cannot explain it. The digest after a change has gone by then.
+    for (let round = 0; round < 5; round++) {
+      writer.searches.stick();
+      scene.write(writer, "late", 1_200);
+      expect(unsearchedOf(last)).toEqual(["late"]);
+      writer.searches.stuckAt = Infinity;
+      scene.run(1_300);
+      expect(unsearchedOf(last)).toEqual([]);
+    }
   });
 
   it("[CNF35] no mark moves while the follower lacks the writer's findings", () => {
@@ -284,7 +302,7 @@ describe("with several writers", () => {
     scene.run(SETTLE_MS);
     expect(unsearchedOf(standby)).toEqual(["late"]);
     vi.spyOn(restarted.store, "prunedThrough").mockReturnValue(endOf(restarted));
-    scene.run(300);
+    scene.run(PING_MS);
     expect(unsearchedOf(standby)).toEqual([]);
   });
 
@@ -483,7 +501,7 @@ describe("when an awaited writer returns", () => {
     expect(unsearchedOf(standby)).toEqual(["late"]);
     expect(awaitedBy(scene, standby)).toEqual([FURTHER_WRITERS]);
     vi.spyOn(store, "prunedThrough").mockReturnValue(endOf(writer));
-    scene.run(300);
+    scene.run(PING_MS);
     expect(unsearchedOf(standby)).toEqual([]);
   });
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { Cluster, Editor } from "../engine/cluster.ts";
 import type { Peer } from "../engine/cluster.ts";
-import { Chain } from "./truth.ts";
+import { Chain, measure } from "./truth.ts";
 
 function lagOf(cluster: Cluster, peer: Peer) {
   return peer.replica.status(cluster.now).lag;
@@ -11,20 +11,50 @@ function beats(cluster: Cluster, from: Peer, to: Peer): number {
   return cluster.sent.filter((sent) => sent.from === from && sent.to === to && sent.message.type === "beat").length;
 }
 
+/** What a peer shows of a linked follower. */
+function seen(cluster: Cluster, at: Peer, of: Peer) {
+  return at.replica.status(cluster.now).links.find(({ peerId }) => peerId === of.replica.peerId)?.follower;
+}
+
 describe("heartbeats", () => {
-  it("are sent only to followers, write nothing, and are forwarded down the chain at once", () => {
+  it("[LAG21] are sent only to followers, once for each ping while all is idle, and write nothing", () => {
     const { cluster, writer, followers } = new Chain(2, 0);
     const [first, second] = followers as [Peer, Peer];
     const other = cluster.add({ peers: [writer.url], discovery: false });
-    cluster.run(5_000);
+    cluster.run(20_000);
     cluster.records = true;
     for (const peer of cluster.peers) peer.mark();
-    cluster.run(1_000);
-    expect(beats(cluster, writer, first)).toBe(33);
-    expect(beats(cluster, first, second)).toBe(33);
+    cluster.run(60_000);
+    // One with each pong. Further down, the beat from upstream is news as well.
+    expect(beats(cluster, writer, first)).toBe(12);
+    expect(beats(cluster, first, second)).toBe(24);
     expect(beats(cluster, writer, other) + beats(cluster, other, writer)).toBe(0);
     expect(beats(cluster, first, writer) + beats(cluster, second, first)).toBe(0);
     for (const peer of cluster.peers) expect(peer.facts("committed")).toEqual([]);
+  });
+
+  it("[LAG21] go with a lone change at once, and at most every 30 ms with a busy writer's", () => {
+    const chain = new Chain(2, 0);
+    const { cluster, writer, followers } = chain;
+    const [first, second] = followers as [Peer, Peer];
+    cluster.run(20_500);
+    cluster.records = true;
+    chain.run(1, 1);
+    expect([chain.trueMs(second), chain.saidMs(second)]).toEqual([0, 1]);
+    cluster.run(100);
+    cluster.sent.length = 0;
+    chain.run(300, 5, false);
+    expect([beats(cluster, writer, first), beats(cluster, first, second)]).toEqual([10, 10]);
+  });
+
+  it("[LINE2] are a round trip apart on a long line, however busy the writer is", () => {
+    const chain = new Chain(1, 250);
+    const { cluster, writer, followers } = chain;
+    cluster.run(20_000);
+    cluster.records = true;
+    chain.run(4_000, 20, false);
+    // One more may answer a ping.
+    expect(beats(cluster, writer, followers[0]!)).toBeOneOf([8, 9]);
   });
 
   it("are not sent if there are no followers", () => {
@@ -67,7 +97,7 @@ describe("heartbeats", () => {
     expect(said).toBeGreaterThan(100);
     chain.run(1_500, 0, false);
     expect(chain.trueMs(first)).toBe(0);
-    expect(chain.saidMs(first)).toBeLessThanOrEqual(50);
+    expect(measure(cluster, first).lagMs).toBeLessThanOrEqual(50);
     expect(cluster.equal).toBe(true);
   });
 
@@ -94,7 +124,7 @@ describe("heartbeats", () => {
     );
     new Editor(cluster, writer, "n").type("x");
     cluster.run(2_000);
-    for (const peer of ring) expect(lagOf(cluster, peer).lagMs).toBeLessThanOrEqual(50);
+    for (const peer of ring) expect(measure(cluster, peer).lagMs).toBeLessThanOrEqual(50);
     const cutAt = cluster.now;
     cluster.step(writer, { type: "pause-links", peer: undefined, paused: true });
     cluster.records = true;
@@ -107,7 +137,8 @@ describe("heartbeats", () => {
     // Nor does the last word go round for ever.
     cluster.sent.length = 0;
     cluster.run(5_000);
-    expect(cluster.sent.filter(({ message }) => message.type === "beat").length).toBeLessThan(10);
+    const count = (type: string) => cluster.sent.filter(({ message }) => message.type === type).length;
+    expect(count("beat")).toBeLessThanOrEqual(count("ping"));
   });
 
   it("[LAG5] a lost writer does not count while another writer is reachable", () => {
@@ -120,7 +151,7 @@ describe("heartbeats", () => {
     cluster.remove(one);
     cluster.run(1_000);
     expect(lagOf(cluster, follower).writers.map(({ peerId }) => peerId)).toEqual([two.replica.peerId]);
-    expect(lagOf(cluster, follower).lagMs).toBeLessThanOrEqual(50);
+    expect(measure(cluster, follower).lagMs).toBeLessThanOrEqual(50);
     cluster.remove(two);
     cluster.run(1_000);
     expect(lagOf(cluster, follower).lagMs).toBeGreaterThanOrEqual(1_000);
@@ -133,7 +164,7 @@ describe("heartbeats", () => {
     chain.run(400, 10, false);
     expect(lagOf(cluster, second)).toMatchObject({ updatesBehind: 0, bytesBehind: 0 });
     cluster.stalls = (from, to) => from === writer && to === first;
-    chain.run(1_000, 10, false);
+    chain.run(6_100, 100, false);
     expect(lagOf(cluster, first)).toMatchObject({ updatesBehind: undefined, bytesBehind: undefined });
     cluster.flow();
     chain.run(100, 10, false);
@@ -163,20 +194,32 @@ describe("heartbeats", () => {
     }
   });
 
-  it("a follower reports its lag upstream about once a second", () => {
-    const { cluster, writer, followers } = new Chain(2, 2);
+  it.each([
+    ["once a second while the writer is busy", 20, [9, 10, 11]],
+    ["once for each ping while it is idle", 0, [2]],
+  ])("[LAG24] a follower reports its lag upstream %s", (_, everyMs, counts) => {
+    const chain = new Chain(2, 2);
+    const { cluster, writer, followers } = chain;
     const [first, second] = followers as [Peer, Peer];
-    cluster.run(3_000);
+    cluster.run(20_000);
     cluster.records = true;
-    cluster.run(5_000);
-    const reports = cluster.sent.filter(({ message }) => message.type === "lag-report");
-    expect(reports.length).toBeGreaterThanOrEqual(9);
-    expect(reports.length).toBeLessThanOrEqual(11);
-    const seen = (at: Peer, of: Peer) =>
-      at.replica.status(cluster.now).links.find(({ peerId }) => peerId === of.replica.peerId)?.follower;
-    expect(seen(writer, first)?.lagMs).toBeLessThanOrEqual(50);
-    expect(seen(writer, first)?.updatesBehind).toBe(0);
-    expect(seen(first, second)?.lagMs).toBeLessThanOrEqual(50);
-    expect(seen(first, writer)).toBeUndefined();
+    chain.run(5_000, everyMs, false);
+    expect(cluster.sent.filter(({ message }) => message.type === "lag-report").length).toBeOneOf(counts);
+    expect(seen(cluster, writer, first)?.lagMs).toBeLessThanOrEqual(50);
+    expect(seen(cluster, writer, first)?.updatesBehind).toBe(0);
+    expect(seen(cluster, first, second)?.lagMs).toBeLessThanOrEqual(everyMs > 0 ? 50 : 5_050);
+    expect(seen(cluster, first, writer)).toBeUndefined();
+  });
+
+  it("[LAG24] a writer shows an idle follower as fresh, and one that misses a change as behind", () => {
+    const chain = new Chain(1, 2);
+    const { cluster, writer, followers } = chain;
+    cluster.run(20_000);
+    for (let sample = 0; sample < 20; sample++, cluster.run(500))
+      expect(seen(cluster, writer, followers[0]!)?.lagMs).toBeLessThanOrEqual(50);
+    cluster.stalls = (from) => from === writer;
+    chain.write();
+    cluster.run(3_000);
+    expect(seen(cluster, writer, followers[0]!)?.lagMs).toBeGreaterThanOrEqual(2_000);
   });
 });

@@ -151,7 +151,7 @@ describe("waiting until fresh", () => {
     expect(fresh(writer, 0, 0)()).toMatchObject({ failure: undefined });
     const early = fresh(follower, 50, 1_000);
     expect(early()).toBeUndefined();
-    cluster.run(200);
+    cluster.until(() => early() !== undefined, 200);
     expect(early()).toMatchObject({ failure: undefined });
     cluster.step(writer, { type: "pause-links", peer: undefined, paused: true });
     cluster.run(1_000);

@@ -3,6 +3,16 @@ import { decodeStateVector } from "../../src/document/encoding/state-vector.ts";
 import { Cluster, Editor } from "../engine/cluster.ts";
 import type { Peer } from "../engine/cluster.ts";
 
+let nextRequest = 1_000_000;
+
+/** Has the lag measured as a health check does. Returns the result, and how long the caller had to wait. */
+export function measure(cluster: Cluster, peer: Peer, maxLagMs = 0) {
+  const request = nextRequest++;
+  cluster.step(peer, { type: "measure-lag", request, maxLagMs });
+  const waitedMs = cluster.until(() => peer.of("waited").some((effect) => effect.request === request), 10_000);
+  return { lagMs: peer.replica.lagMs(cluster.now), waitedMs };
+}
+
 export class Chain {
   readonly cluster = new Cluster();
   readonly writer: Peer;

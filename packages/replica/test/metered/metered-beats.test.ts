@@ -1,11 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { LONG } from "@yarrow/testing/rounds";
-import { Chain } from "../lag/truth.ts";
+import type { Cluster, Peer } from "../engine/cluster.ts";
+import { Chain, measure } from "../lag/truth.ts";
 import { arrange, MINUTE_MS, traffic } from "./scene.ts";
 
 describe("lag across a metered link", () => {
   it("[METER4] is never below the true lag, through idleness, stalls and outages", LONG, () => {
-    const chain = new Chain(2, 20, { metered: true, config: { beatIntervalMs: 500 } });
+    const chain = new Chain(2, 20, { metered: true });
     const { cluster, writer, followers } = chain;
     cluster.run(5_000);
     let worstMs = 0;
@@ -43,6 +44,34 @@ describe("lag across a metered link", () => {
     cluster.run(16_000);
     expect(status(peers.G!).lag.writers).toHaveLength(1);
   });
+
+  it.each(["F$w", "F-G G$w", "F-G G-H H$w", "G-F F-w H$G"])(
+    "[METER10] health checks add nothing to the traffic of a metered link: %s",
+    (layout) => {
+      const meteredTraffic = (check: (cluster: Cluster, peer: Peer) => unknown) => {
+        const { cluster, peers } = arrange(layout);
+        const [, site, office] = /(\w)\$(\w)/.exec(layout)!;
+        const end = cluster.now + 2 * MINUTE_MS;
+        for (; cluster.now < end - 10_000; cluster.run(200)) check(cluster, peers.F!);
+        cluster.run(end - cluster.now);
+        const ends = [peers[site!], peers[office!]];
+        const crossed = cluster.sent.filter(({ from, to }) => ends.includes(from) && ends.includes(to));
+        return crossed.map(({ message }) => message.type);
+      };
+      const unchecked = meteredTraffic(() => undefined);
+      expect(unchecked).toContain("beat");
+      expect(meteredTraffic(measure)).toEqual(unchecked);
+    },
+  );
+
+  it.each(["A$w B$A C$B D$C E$D F$E G$F H-G H-v", "A-w B$A C-B D$C E-D F$E G-F H-G H-v"])(
+    "[METER4] goes on counting an idle writer at the end of a long mixed chain: %s",
+    (layout) => {
+      const { cluster, peers, status } = arrange(layout);
+      for (let second = 0; second < 120; second++, cluster.run(1_000))
+        expect(status(peers.H!).lag.writers).toHaveLength(2);
+    },
+  );
 
   it("drops a dead writer from a ring of followers", () => {
     const { cluster, peers, status } = arrange("F-w F-v G$F H$G F$H");

@@ -21,7 +21,6 @@ export function arrange(layout: string, options: Parameters<Cluster["add"]>[0] =
       role: name === name.toLowerCase() ? "writer" : "follower",
       metered: layout.includes(`${name}$`),
       discovery: false,
-      config: { beatIntervalMs: 500 },
       ...options,
     });
   }

@@ -6,11 +6,16 @@ import { violated } from "../witness.ts";
 const ERROR_MS_MAX = 500;
 
 /** `writtenAt` has the time by which each document was on the writer's disk, the oldest first. */
-export function checkLag(follower: SimulatedPeer, writtenAt: ReadonlyMap<string, number>, now: number): void {
+export function checkLag(
+  follower: SimulatedPeer,
+  writtenAt: ReadonlyMap<string, number>,
+  now: number,
+  errorMs: number = ERROR_MS_MAX,
+): void {
   const lagMs = follower.replica?.status(follower.now()).lag.lagMs;
   if (lagMs === undefined) return;
   for (const [name, at] of writtenAt) {
-    if (now - at <= lagMs + ERROR_MS_MAX) return;
+    if (now - at <= lagMs + errorMs) return;
     if (follower.incarnationOf(name) > 0) continue;
     violated("lag", `${follower.place} reports a lag of ${lagMs} ms, and lacks ${name} from ${now - at} ms ago`);
   }

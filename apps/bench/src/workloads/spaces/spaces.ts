@@ -97,7 +97,7 @@ async function measureIdle(set: PeerSet, { spaces, seconds }: Sizes): Promise<Ro
   };
 }
 
-/** A follower measures its lag with heartbeats, in every space. */
+/** A follower has a link of its own in every space. */
 async function measureFollower(set: PeerSet, { spaces, seconds }: Sizes): Promise<Row> {
   const names = spaceNames(spaces);
   const rows: Cell[][] = [];

@@ -3,6 +3,7 @@ import { z } from "zod";
 import { WAIT_TIMEOUT_MS } from "../../base/limits.ts";
 import { documentOfToken } from "../../documents/fresh-reads.ts";
 import { QUERY_PARAMS_BYTES_MAX, QUERY_SQL_BYTES_MAX } from "../../features/query/query-limits.ts";
+import { LAG_FOR_DISPLAY } from "../../engine/lag-meter.ts";
 import { scrape } from "../metrics-server.ts";
 import { Reply } from "../reply.ts";
 import { hostRoute, jsonBody, list, nothing, route, text, waiting } from "../route.ts";
@@ -33,7 +34,10 @@ export const readingRoutes = {
     summary: "Get the peer's status",
     right: "observe",
     result: statusReport,
-    handle: ({ peer }) => reportStatus(peer.status()),
+    handle: async ({ peer, measureLag }) => {
+      await measureLag(LAG_FOR_DISPLAY);
+      return reportStatus(peer.status());
+    },
   }),
 
   "GET /metrics": hostRoute({
