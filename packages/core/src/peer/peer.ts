@@ -56,8 +56,8 @@ export class RunningPeer implements PeerContext {
       fail: (error) => void (this.#failing ??= this.#fail(error)),
     });
     this.peer = createPeerMethods(this);
-    const { loop, consumers } = this.services;
-    registerPeer(this.peer, parts.options.name, { ...parts, loop, consumers }, () => this.assertOpen());
+    const { loop, consumers, awaitsState } = this.services;
+    registerPeer(this.peer, parts.options.name, { ...parts, loop, consumers, awaitsState }, () => this.assertOpen());
     const backend = createBackend(this);
     this.#handOvers = backend.sources.handOvers;
     this.frontend = parts.hosting?.createFrontend(backend) ?? new ProcessFrontend(parts, backend, this.peer);

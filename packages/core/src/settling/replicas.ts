@@ -15,6 +15,7 @@ export interface RunningReplica {
   readonly scheduler: Scheduler;
   readonly loop: Loop;
   readonly consumers: Consumers;
+  readonly awaitsState: () => boolean;
   readonly clock: () => number;
 }
 

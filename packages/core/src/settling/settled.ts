@@ -27,6 +27,8 @@ const POLL_MS_MAX = 25;
 /** Links are hurried when no commit has come for this long. The time doubles while that has no effect. */
 const STANDSTILL_MS_MIN = 20;
 const STANDSTILL_MS_MAX = 1_000;
+/** The polls that wait for a client's state, which take about 200 ms. A client need not answer at all. */
+const STATE_POLLS_MAX = 32;
 const LINES_SHOWN_MAX = 10;
 
 /**
@@ -72,6 +74,7 @@ class Settling {
   #lastLines: readonly string[] = [];
   #movedAtMs = 0;
   #standstillMs = STANDSTILL_MS_MIN;
+  #statePolls = 0;
   #hasDialled = false;
   #hasRetried = false;
 
@@ -111,7 +114,12 @@ class Settling {
     const isAtStandstill = exchange.needsLinks && performance.now() - this.#movedAtMs >= this.#standstillMs;
     if (isAtStandstill || (exchange.isSplit && !this.#hasDialled)) this.#hurryLinks(sites);
     else if (!exchange.needsLinks) this.#hurryBackground(sites);
-    return lines.length === 0;
+    return lines.length === 0 && !this.#awaitsState(sites);
+  }
+
+  /** A client counts as synced, and a deletion that the peer has too as saved, before its state has arrived. */
+  #awaitsState(sites: readonly Site[]): boolean {
+    return sites.some(({ awaitsState }) => awaitsState()) && this.#statePolls++ < STATE_POLLS_MAX;
   }
 
   #notePositions(sites: readonly Site[]): void {

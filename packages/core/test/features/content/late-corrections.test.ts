@@ -138,6 +138,22 @@ describe("a deletion without typing in a block that a write has replaced", () =>
   });
 });
 
+it("[CNT100] settled waits for the deletion of a returning tab, which is synced before its state arrives", async () => {
+  const { name, change } = await start();
+  const tab = await connectSynced(here.url, name);
+  tab.provider.disconnect();
+  await change();
+  await settle(here, there);
+  keys("Give 1", "0", "")[0](tab.doc);
+  tab.provider.connect();
+  const { ws } = tab.provider;
+  const send = ws.send.bind(ws);
+  ws.send = (frame) => setTimeout(send, 20, frame);
+  await new Promise((resolve) => tab.provider.once("sync", resolve));
+  await settle(here);
+  expect(await contentOf(here, name)).toBe(`${REST}\n\n# Give 1 mg until Monday.`);
+});
+
 it("[EDT301] a tab that returns to an old page gets its correction merged, and its delete set is not logged", async () => {
   const { name, change, result } = await start();
   const tab = await connectSynced(here.url, name);
