@@ -32,29 +32,36 @@ const PAGES = {
   ],
 };
 
-it.each([0, 1])("[CNT101] a deletion at site %i in a block that the other site moves is listed", LONG, async (at) => {
+it("[CNT101] a deletion in a block that another site moves is listed, whichever site asks first", LONG, async () => {
   const peers = await startLine(2);
-  const [ward, office] = [peers[at], peers[1 - at]];
-  for (const name of [...Object.keys(PAGES), "seen"]) await office.write(name, `${REST}\n\n${DOSE}`, MARKDOWN);
+  await deleteAndMove(peers, "first-");
+  await deleteAndMove(peers.toReversed(), "second-");
+});
+
+async function deleteAndMove(peers, prefix) {
+  const [ward, office] = peers;
+  const pages = Object.entries(PAGES).map(([name, page]) => [prefix + name, page]);
+  const seen = `${prefix}seen`;
+  for (const name of [...pages.map(([one]) => one), seen]) await office.write(name, `${REST}\n\n${DOSE}`, MARKDOWN);
   await settle(...peers);
-  await edit(ward, remove("Do ", "not "), { name: "seen" });
+  await edit(ward, remove("Do ", "not "), { name: seen });
   await settle(...peers);
   await cut(peers);
-  await rewrite(office, "seen", `${REST}\n\n- Do give 1,000 mg tonight.`);
-  for (const [name, [deletions, move]] of Object.entries(PAGES)) {
+  await rewrite(office, seen, `${REST}\n\n- Do give 1,000 mg tonight.`);
+  for (const [name, [deletions, move]] of pages) {
     for (const deletion of deletions) await edit(ward, deletion, { name, principal: "ann" });
     await rewrite(office, name, move(DOSE));
   }
   await heal(peers);
 
-  expect(await wordsOf(office, "seen")).toEqual([]);
-  expect(await wordsOf(office, "word")).toEqual([["not ", "", "ann"]]);
-  expect(await wordsOf(office, "digit")).toEqual([["1,000", "1,00", "ann"]]);
-  for (const [name, [, move, left]] of Object.entries(PAGES)) {
+  expect(await wordsOf(office, seen)).toEqual([]);
+  expect(await wordsOf(office, `${prefix}word`)).toEqual([["not ", "", "ann"]]);
+  expect(await wordsOf(office, `${prefix}digit`)).toEqual([["1,000", "1,00", "ann"]]);
+  for (const [name, [, move, left]] of pages) {
     await restoreAll(office, name);
     expect(await contentOf(office, name)).toBe(move(left));
   }
-});
+}
 
 it("[CNT102] a tab's deletion is listed by a peer that has only received the move", LONG, async () => {
   const [office, ward] = await startLine(2);
