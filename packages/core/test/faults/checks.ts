@@ -5,6 +5,7 @@ import { wrongConflicts } from "./conflicts.ts";
 import { wrongRichText } from "./content.ts";
 import { wrongCorrections } from "./corrections.ts";
 import { erasedFiles, wrongFiles } from "./files.ts";
+import { wrongJoins } from "./joins.ts";
 import { textAt, textOfVersion, wordsIn } from "./ledger.ts";
 import { storedRefusals } from "./rules.ts";
 import { mixed } from "./same-name.ts";
@@ -15,6 +16,7 @@ import { waitUntil } from "./sites.ts";
 export async function check(sites, ledger, names) {
   const views = await Promise.all(sites.all.map(({ peer }) => readAll(peer, names, sites.prefix)));
   const [view] = views;
+  for (const name of names) await noteDisputed(sites, sites.all[0].peer, name, ledger);
   await checkSharedFields(sites, ledger);
   const differing = sites.all.filter((_site, index) => JSON.stringify(views[index]) !== JSON.stringify(view));
   return [
@@ -30,6 +32,7 @@ export async function check(sites, ledger, names) {
     ...(await wrongFiles(sites, ledger, names)),
     ...(await notErased(view, ledger, sites)),
     ...(await wrongCorrections(sites, ledger)),
+    ...(await wrongJoins(sites, ledger)),
   ];
 }
 
@@ -56,19 +59,26 @@ function lost(view, ledger) {
     .flatMap(([word]) => (present.has(word) ? [] : `lost: ${word} is in no document and in no kept version`));
 }
 
-/** The joins that `conflict-rules.md` documents, by the title of their section. */
-const EXCUSED_JOINS = {
-  "Reverts during an outage": (run, ledger) =>
-    Array.from(run).every((letter) => ledger.reverted.has(ledger.words.get(letter.repeat(4))?.group)),
-};
+/** Notes the joined words that a document's conflicts list. Call it before a user can copy or change them. */
+export async function noteDisputed(sites, peer, name, ledger) {
+  if (ledger.reverted.size === 0 || tornIn(await textAt(peer, name), ledger).length === 0) return;
+  await sites.settle();
+  for (const { word } of await peer.conflicts({ name }))
+    for (const letter of word?.current ?? "") ledger.disputed.add(letter);
+}
+
+function tornIn(text, ledger) {
+  // The documents of `same-name.ts` begin with a title, which a stop may have left unfinished.
+  const runs = text.replaceAll(/Tit(le)?/g, " ").match(/\S+/g) ?? [];
+  return runs.filter(
+    (run) => !ledger.words.has(run) && !Array.from(run).every((letter) => ledger.disputed.has(letter)),
+  );
+}
 
 function torn({ name, id, text }, ledger) {
-  const isExcused = (run) => Object.values(EXCUSED_JOINS).some((excuses) => excuses(run, ledger));
-  // The documents of `same-name.ts` begin with a title, which a stop may have left unfinished.
-  const typed = text.replaceAll(/Tit(le)?/g, " ");
-  return (typed.match(/\S+/g) ?? [])
-    .filter((run) => !ledger.words.has(run) && !isExcused(run))
-    .map((run) => `torn: nobody wrote ${run} in ${name} ${id ?? ""}`);
+  return tornIn(text, ledger).map(
+    (run) => `torn: nobody wrote ${run} in ${name} ${id ?? ""}, and no conflict lists it`,
+  );
 }
 
 function doubled({ name, id, text }, ledger) {

@@ -20,8 +20,12 @@ export class Ledger {
   readonly hidden = new Map();
   /** By name, the pages of `corrections.ts`. */
   readonly pages = new Map();
+  /** The pages of `joins.ts`. */
+  readonly contested = [];
   /** The groups of names in which a version was restored. */
   readonly reverted = new Set();
+  /** The ideographs of joined words that a conflict has listed. Users can copy such a word, or edit it further. */
+  readonly disputed = new Set();
   /** By name, the documents of `shared-fields.ts`. */
   readonly records = new Map();
   /** For each deletion in bulk, the names whose deletion was acknowledged. */
@@ -74,6 +78,7 @@ export class Ledger {
 
   healed() {
     this.#renames.clear();
+    for (const page of this.contested) page.isHealed = true;
   }
 }
 

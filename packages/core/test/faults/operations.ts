@@ -14,6 +14,7 @@ import { createBlocks, editAndMove, moveTyping, typeLate, typeLateAndRename, wri
 import { correctWords } from "./corrections.ts";
 import { editRecords } from "./device.ts";
 import { addFile, removeFile, uploadFile } from "./files.ts";
+import { changeWordTwice } from "./joins.ts";
 import { textAt, textOfVersion, wordsIn } from "./ledger.ts";
 import { importMarkdownFile } from "./markdown-files.ts";
 import { moveAndReturn } from "./moves.ts";
@@ -97,6 +98,7 @@ export const OPERATIONS = [
     prepare: importMarkdownFile,
   },
   { name: "correct words in a block that has changed", weight: 4, group: "plain", prepare: correctWords },
+  { name: "change one word at two sites", weight: 3, group: "plain", prepare: changeWordTwice },
 ];
 
 export function type({ name, user, group, random, ledger }) {

@@ -1,7 +1,7 @@
 /** The two ways to run the fault test: random steps from a seed, and a stop after every commit of one operation. */
 import { YarrowError } from "@yarrow/protocol";
 import { Application } from "./application.ts";
-import { check } from "./checks.ts";
+import { check, noteDisputed } from "./checks.ts";
 import { DAMAGES, damageFile, failReads, hang, readDatabase } from "./disks.ts";
 import { addFile } from "./files.ts";
 import { Ledger } from "./ledger.ts";
@@ -85,6 +85,7 @@ export class Run {
     const [name, other] = [place.name, place.other].map((one) => `${sites.prefix}${place.group}/${one}`);
     this.names.add(name).add(other);
     if (operation.needsQuiet) await sites.settle();
+    await outcomeOf(site, (peer) => noteDisputed(sites, peer, name, ledger));
     const step = { sites, peer: site.peer, application, name, other, user: random.pick(USERS), group: place.group };
     const wordsBefore = ledger.words.size;
     const attempt = async (at, call) => {
@@ -233,6 +234,8 @@ async function fault(run) {
   else if (choice < 0.92 && sites.archive !== undefined) {
     run.note(`restore ${site.label} from the archive`);
     await sites.replace(site);
+    // The manual says that a restore lists no joined words.
+    for (const page of run.ledger.contested) page.isRestored ||= !page.isHealed;
   } else if (choice < 0.92) {
     run.note(`restart ${site.label}`);
     await sites.restart(site);
