@@ -2,7 +2,7 @@
 import { BROADCAST_STATE_BYTES_MAX } from "@yarrow/protocol";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { encodeStateOf } from "../../src/document/edits/unseen.ts";
+import { UNSEEN_BYTES_MAX, encodeStateOf, unseenBy } from "../../src/document/edits/unseen.ts";
 import { Cluster, Editor, USER, textOf } from "./cluster.ts";
 
 const TEXT = "abcdefgh";
@@ -161,6 +161,16 @@ describe("a tab that returns", () => {
       [{ ours: "abCdefgh", theirs: "Abcdefgh" }],
     ]);
   });
+});
+
+it("[REL80] a record beyond the limit is not made", () => {
+  const nothing = { clocks: new Map(), deletes: new Map() };
+  const withWriters = (length) => ({
+    ...nothing,
+    clocks: new Map(Array.from({ length }, (_, at) => [2 ** 30 + at, 1])),
+  });
+  expect(unseenBy(nothing, nothing, withWriters(40_000)).length).toBeLessThanOrEqual(UNSEEN_BYTES_MAX);
+  expect(unseenBy(nothing, nothing, withWriters(50_000))).toBeUndefined();
 });
 
 describe("API writes", () => {
