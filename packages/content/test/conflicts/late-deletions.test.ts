@@ -37,7 +37,7 @@ it.each(seeds(200))("[CNT101] a deletion is listed only if the moving site lacke
   replay.applyAll([...rows, rowOf(Y.encodeStateAsUpdate(office, clocks), "repair")]);
   const repaired = findLateDeletions(replay, () => true, []).map(({ start, merged, sides: [side] }) => {
     const copy = Y.createAbsolutePositionFromRelativePosition({ item: Y.createID(...start), assoc: 0 }, replay.doc);
-    const shown = copy.type.toString();
+    const shown = copy.type.toJSON();
     return (
       shown.slice(0, copy.index) + side.runs.map((run) => run.text).join("") + shown.slice(copy.index + merged.length)
     );

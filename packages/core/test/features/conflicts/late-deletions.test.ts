@@ -34,34 +34,31 @@ const PAGES = {
 
 it("[CNT101] a deletion in a block that another site moves is listed, whichever site asks first", LONG, async () => {
   const peers = await startLine(2);
-  await deleteAndMove(peers, "first-");
-  await deleteAndMove(peers.toReversed(), "second-");
+  for (const [ward, office] of [peers, peers.toReversed()]) {
+    const prefix = ward === peers[0] ? "first-" : "second-";
+    const pages = Object.entries(PAGES).map(([name, page]) => [prefix + name, page]);
+    const seen = `${prefix}seen`;
+    for (const name of [...pages.map(([one]) => one), seen]) await office.write(name, `${REST}\n\n${DOSE}`, MARKDOWN);
+    await settle(...peers);
+    await edit(ward, remove("Do ", "not "), { name: seen });
+    await settle(...peers);
+    await cut(peers);
+    await rewrite(office, seen, `${REST}\n\n- Do give 1,000 mg tonight.`);
+    for (const [name, [deletions, move]] of pages) {
+      for (const deletion of deletions) await edit(ward, deletion, { name, principal: "ann" });
+      await rewrite(office, name, move(DOSE));
+    }
+    await heal(peers);
+
+    expect(await wordsOf(office, seen)).toEqual([]);
+    expect(await wordsOf(office, `${prefix}word`)).toEqual([["not ", "", "ann"]]);
+    expect(await wordsOf(office, `${prefix}digit`)).toEqual([["1,000", "1,00", "ann"]]);
+    for (const [name, [, move, left]] of pages) {
+      await restoreAll(office, name);
+      expect(await contentOf(office, name)).toBe(move(left));
+    }
+  }
 });
-
-async function deleteAndMove(peers, prefix) {
-  const [ward, office] = peers;
-  const pages = Object.entries(PAGES).map(([name, page]) => [prefix + name, page]);
-  const seen = `${prefix}seen`;
-  for (const name of [...pages.map(([one]) => one), seen]) await office.write(name, `${REST}\n\n${DOSE}`, MARKDOWN);
-  await settle(...peers);
-  await edit(ward, remove("Do ", "not "), { name: seen });
-  await settle(...peers);
-  await cut(peers);
-  await rewrite(office, seen, `${REST}\n\n- Do give 1,000 mg tonight.`);
-  for (const [name, [deletions, move]] of pages) {
-    for (const deletion of deletions) await edit(ward, deletion, { name, principal: "ann" });
-    await rewrite(office, name, move(DOSE));
-  }
-  await heal(peers);
-
-  expect(await wordsOf(office, seen)).toEqual([]);
-  expect(await wordsOf(office, `${prefix}word`)).toEqual([["not ", "", "ann"]]);
-  expect(await wordsOf(office, `${prefix}digit`)).toEqual([["1,000", "1,00", "ann"]]);
-  for (const [name, [, move, left]] of pages) {
-    await restoreAll(office, name);
-    expect(await contentOf(office, name)).toBe(move(left));
-  }
-}
 
 it("[CNT102] a tab's deletion is listed by a peer that has only received the move", LONG, async () => {
   const [office, ward] = await startLine(2);

@@ -148,7 +148,7 @@ it("[CNT100] settled waits for the deletion of a returning tab, which is synced 
   tab.provider.connect();
   const { ws } = tab.provider;
   const send = ws.send.bind(ws);
-  ws.send = (frame) => setTimeout(send, 20, frame);
+  ws.send = (frame) => setTimeout(() => send(frame), 20);
   await new Promise((resolve) => tab.provider.once("sync", resolve));
   await settle(here);
   expect(await contentOf(here, name)).toBe(`${REST}\n\n# Give 1 mg until Monday.`);
