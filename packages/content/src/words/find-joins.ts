@@ -34,7 +34,12 @@ export function findJoins(runs: readonly Run[]): Join[] {
 function joinIn(text: MergedText, stretch: Stretch): Join | undefined {
   const merged = stretch.words.get(MERGED)!;
   const sides = SIDES.map((side) => stretch.words.get(side)!);
-  if (sides.some((words) => areEqual(words, merged))) return undefined;
+  // A sign or a mark that has lost its number is no word, but is left over from one.
+  const inMergedWords = new Set(merged.flatMap(({ offsets }) => offsets));
+  const isLeftOver = (offset: number): boolean =>
+    text.shows(MERGED, offset) && !text.shows(BASE, offset) && !inMergedWords.has(offset);
+  const hasLeftovers = sides.flat().some(({ offsets }) => offsets.some(isLeftOver));
+  if (!hasLeftovers && sides.some((words) => areEqual(words, merged))) return undefined;
   const edits = [editsOf(text, stretch, ONE), editsOf(text, stretch, OTHER)] as const;
   const written = new Set(sides.flat().map((word) => word.text));
   const unwritten = merged.filter((word) => !written.has(word.text));

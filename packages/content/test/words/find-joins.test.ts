@@ -49,6 +49,8 @@ describe("joins", () => {
     ["It is [a-v][ab-e][b+a][a-ry ]good", "good", "vary good", "agood"],
     ["Give [a+15][b+20] mg", "15", "20", "1520"],
     ["Do [a+not ][b+not ]give", "not", "not", "not not"],
+    ["at [a+-][b+-]2.5 degrees", "-2.5", "-2.5", "--2.5"],
+    ["at [b+7][a+-][b-5] degrees", "-5", "7", "7-"],
     ["Do no[a+t no][b+t no]w", "not now", "not now", "not not now"],
     ["Give [ab-10 ][a+10 ][b+15 ]mg", "10", "15", "10 15"],
     ["a [b-b][b+f][a+ig b]ox", "big box", "big fox", "fig box"],
