@@ -77,6 +77,14 @@ export function entriesIn(doc: Y.Doc): Entries {
   return { findings, resolved };
 }
 
+/** The Yjs item of each of `findings`. Bytes never share one. */
+export function findingItemsOf({ doc }: Ledger): Y.Item[] {
+  const items: Y.Item[] = [];
+  for (let item = doc.getArray("findings")._start; item !== null; item = item.right)
+    if (!item.deleted) items.push(item);
+  return items;
+}
+
 /** An update that adds these entries to any ledger. */
 export function encodeEntries(entries: Partial<Entries>): Uint8Array {
   // A random guid would cost more than the rest of this function.

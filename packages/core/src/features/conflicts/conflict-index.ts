@@ -9,6 +9,7 @@ import { KEPT_PREFIX, keptRecord, listAll, ownerKeyOf } from "../../companions/r
 import { isReservedName } from "@yarrow/replica";
 import type { Change, DueNames, Handler, NameQueue, Work } from "../../engine/name-queue.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
+import type { Closing } from "./closings.ts";
 import { SEARCH_RETRY_MAX_MS } from "./limits.ts";
 import type { Listed } from "./list-conflicts.ts";
 
@@ -31,7 +32,7 @@ export interface Summary extends Pick<Conflict, "id" | "by"> {
 
 /** How long a record waits for its document to arrive. */
 const WAIT_MAX_MS = 600_000;
-/** The least time between two readings of a document that is edited while it has rivals. */
+/** The least time between two readings of a document that is edited while it has rivals, or has many dismissals. */
 const REREAD_MS = 2_000;
 /** How long a document is still read after its last joined word has gone. A user may have cut it, and will paste it. */
 const WORD_RETURN_MS = 600_000;
@@ -46,6 +47,9 @@ export class ConflictIndex implements Handler {
   readonly #withRivals = new Map<string, number>();
   /** For each document whose joined words are all gone, since when. */
   readonly #wordsGone = new Map<string, number>();
+  readonly #closings = new Map<string, Map<string, Closing>>();
+  /** The documents of which only the ledger has changed since a dismissal that needed no reading, and the time of that. */
+  readonly #dismissedAtMs = new Map<string, number>();
   readonly #failed = new Set<string>();
   readonly #partial = new Set<string>();
   readonly #withLedger = new Set<string>();
@@ -93,8 +97,29 @@ export class ConflictIndex implements Handler {
     return this.#withLedger.has(name);
   }
 
+  /** Undefined if the conflict needs a reading to be dismissed. Otherwise, the next reading is put off. */
+  beginClosing(name: string, id: string): Closing | undefined {
+    const isCurrent = this.due.after(name) === undefined || this.#dismissedAtMs.has(name);
+    const closing = isCurrent ? this.#closings.get(name)?.get(id) : undefined;
+    if (closing === undefined) return undefined;
+    if (!this.#dismissedAtMs.has(name)) this.#dismissedAtMs.set(name, performance.now());
+    return closing;
+  }
+
+  /** Call it when the writes of a closing are committed. */
+  endClosing(name: string, { ids }: Closing): void {
+    const closings = this.#closings.get(name);
+    const closed = new Set(this.of(name).filter(({ id }) => closings?.get(id)?.ids === ids));
+    for (const { id } of closed) closings!.delete(id);
+    this.#set(
+      name,
+      this.of(name).filter((one) => !closed.has(one)),
+    );
+  }
+
   /** Call when a search of this peer has recorded a conflict. */
   noteFound(name: string): void {
+    this.#dismissedAtMs.delete(name);
     if (this.due.after(name) === undefined) return;
     this.#foundHere.add(name);
     // A leaving peer may have set the name aside.
@@ -115,6 +140,7 @@ export class ConflictIndex implements Handler {
 
   dueAfter({ name, kind }: Change): string[] {
     if (!isReservedName(name)) {
+      this.#dismissedAtMs.delete(name);
       return this.#withRivals.has(name) || (kind === "erased" && this.#open.has(name)) ? [name] : [];
     }
     const version = /\/(?:about|state)\/(v[0-9a-f]{24})$/.exec(name)?.[1];
@@ -124,6 +150,7 @@ export class ConflictIndex implements Handler {
     if (owner === undefined) return isRecord ? [name] : [];
     if (version !== undefined && incarnationOf(this.#parts.store, keptRecord(owner, version)) === 0) return [];
     this.#old.delete(owner);
+    if (!isLedger(name)) this.#dismissedAtMs.delete(owner);
     if (this.#withRivals.has(owner)) this.#withRivals.set(owner, -REREAD_MS);
     return [owner];
   }
@@ -137,18 +164,22 @@ export class ConflictIndex implements Handler {
       return owner !== undefined || work.ageMs > WAIT_MAX_MS;
     }
     if (incarnationOf(store, ledgerRecord(name)) > 0) this.#withLedger.add(name);
-    if (!work.isAwaited && performance.now() < (this.#withRivals.get(name) ?? -REREAD_MS) + REREAD_MS) return false;
+    const lastMs = this.#dismissedAtMs.get(name) ?? this.#withRivals.get(name) ?? -REREAD_MS;
+    if (!work.isAwaited && performance.now() < lastMs + REREAD_MS) return false;
+    this.#dismissedAtMs.delete(name);
     // Set beforehand, so that an edit during the reading makes the name due again.
     this.#withRivals.set(name, performance.now());
     const isOld = this.#old.delete(name);
     this.#foundHere.delete(name);
-    const { conflicts, hasRivals, hasWords, isPartial, rejoined } = await this.#list(name).catch((error: unknown) => {
-      this.#failed.add(name);
-      // Each such attempt fills the peer's memory.
-      if ((error as { code?: unknown }).code === "YARROW_DOCUMENT_TOO_LARGE")
-        work.retryMs = Math.min(SEARCH_RETRY_MAX_MS, work.ageMs);
-      throw error;
-    });
+    const { conflicts, hasRivals, hasWords, isPartial, rejoined, closings } = await this.#list(name).catch(
+      (error: unknown) => {
+        this.#failed.add(name);
+        // Each such attempt fills the peer's memory.
+        if ((error as { code?: unknown }).code === "YARROW_DOCUMENT_TOO_LARGE")
+          work.retryMs = Math.min(SEARCH_RETRY_MAX_MS, work.ageMs);
+        throw error;
+      },
+    );
     this.#failed.delete(name);
     if (isPartial) this.#partial.add(name);
     else this.#partial.delete(name);
@@ -157,14 +188,21 @@ export class ConflictIndex implements Handler {
     if (awaitsWord) this.#wordsGone.set(name, goneMs);
     else this.#wordsGone.delete(name);
     if (!hasRivals && !awaitsWord) this.#withRivals.delete(name);
-    const [before, after] = [this.of(name), conflicts.map(summaryOf)];
+    if (closings.size > 0) this.#closings.set(name, new Map(closings));
+    else this.#closings.delete(name);
+    const before = this.of(name);
+    this.#set(name, conflicts.map(summaryOf));
+    const known = new Set([...before.map(({ id }) => id), ...rejoined]);
+    for (const conflict of conflicts) if (!isOld && !known.has(conflict.id)) onConflict(conflict);
+    return true;
+  }
+
+  #set(name: string, after: readonly Summary[]): void {
+    const before = this.of(name);
     this.#total += after.length - before.length;
     if (after.length === 0) this.#open.delete(name);
     else this.#open.set(name, after);
     if (!isDeepStrictEqual(before, after)) for (const listener of this.#listeners) listener(name, after.length);
-    const known = new Set([...before.map(({ id }) => id), ...rejoined]);
-    for (const conflict of conflicts) if (!isOld && !known.has(conflict.id)) onConflict(conflict);
-    return true;
   }
 
   #ownerOf(reserved: string): string | undefined {

@@ -8,7 +8,7 @@ import {
   visibleText,
   withWholeValues,
 } from "@yarrow/content/conflicts";
-import type { Finding, HiddenContent, RestoreOptions, Run } from "@yarrow/content/conflicts";
+import type { Finding, HiddenContent, IdSet, RestoreOptions, Run } from "@yarrow/content/conflicts";
 import type { Store } from "@yarrow/replica";
 import type * as Y from "yjs";
 import type { Conflict } from "../../api/conflicts.ts";
@@ -50,13 +50,13 @@ export function restoreOptions(
   name: string,
   schema: string | undefined,
   hasHistory: boolean,
+  settled: IdSet = readRecorded(store, name).resolved,
 ): RestoreOptions {
   let read: RestoreOptions["removed"];
   const removed: typeof read = (...wanted) =>
     (read ??= removedObjectsIn(readWholeLog(store, { name, incarnation: incarnationOf(store, name) }), schema))(
       ...wanted,
     );
-  const settled = readRecorded(store, name).resolved;
   return { schema, settled, fence: fenceOf(store.readDocument(name)), removed: hasHistory ? removed : undefined };
 }
 
@@ -66,9 +66,9 @@ export function listChanges(
   name: string,
   open: readonly OpenConflict[],
   doc: Y.Doc,
-  schema: string | undefined,
+  options: RestoreOptions,
 ): Map<string, Conflict["changes"]> {
-  const [preview, options] = [new Preview(doc), restoreOptions(store, name, schema, true)];
+  const preview = new Preview(doc);
   const found = new Map<string, Conflict["changes"]>();
   let characters = 0;
   for (const conflict of open.toSorted((one, other) => Number(!one.version) - Number(!other.version))) {

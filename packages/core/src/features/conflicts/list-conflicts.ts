@@ -1,5 +1,5 @@
 /** Shows the open conflicts of a document as the API does, in the worker thread. */
-import { currentIn, decodeFinding, isOutdated, pathOf, rangesOf } from "@yarrow/content/conflicts";
+import { currentIn, isOutdated, pathOf, rangesOf } from "@yarrow/content/conflicts";
 import { showRival, showWord, textOf, valueOf } from "@yarrow/content/conflicts";
 import type { RivalConflict } from "@yarrow/content/conflicts";
 import type { ArrivalSequence, Store } from "@yarrow/replica";
@@ -8,8 +8,10 @@ import { incarnationOf, readAlive } from "../../documents/reader.ts";
 import { fenceOf } from "../../companions/records.ts";
 import { scopeOf } from "../../companions/stored-version.ts";
 import { attributionsIn, readAttributions } from "../authors/authorship.ts";
+import { closingsOf } from "./closings.ts";
+import type { Closing } from "./closings.ts";
 import { WORD_VALUES_CHARACTERS_MAX } from "./limits.ts";
-import { listChanges } from "./list-changes.ts";
+import { listChanges, restoreOptions } from "./list-changes.ts";
 import { presentOf, readOpen, readRecorded } from "./open-conflicts.ts";
 
 export interface Listed {
@@ -22,6 +24,7 @@ export interface Listed {
   readonly isPartial: boolean;
   /** The ids of those that a user has caused by restoring. A listener that restores them again would never end. */
   readonly rejoined: readonly string[];
+  readonly closings: ReadonlyMap<string, Closing>;
 }
 
 /** `recordedThrough` is the position of the author records; see `readAttributions`. */
@@ -42,7 +45,8 @@ export function listOpen(
   const [fence, holders] = [fenceOf(store.readDocument(name)), ledgers.map(({ holder }) => holder)];
   const doc = open.some(({ isFormer }) => !isFormer) ? present() : undefined;
   const currentOf = doc && currentIn(doc);
-  const allChanges = doc && listChanges(store, name, open, doc, schema);
+  const allChanges =
+    doc && listChanges(store, name, open, doc, restoreOptions(store, name, schema, true, known.resolved));
   let wordCharacters = 0;
   const conflicts = open.map(({ id, kind, atMs, parts, version, rival, word, unlisted, lateBy }): Conflict => {
     const scopes = version === undefined ? holders.map(String) : [scopeOf(version)];
@@ -81,7 +85,7 @@ export function listOpen(
     return version === undefined ? conflict : { ...conflict, version: version.id };
   });
   const own = ledgers.filter(({ holder }) => holder >= incarnationOf(store, name));
-  const findings = own.flatMap((ledger) => ledger.findings.map(decodeFinding));
+  const findings = own.flatMap(({ decoded }) => decoded);
   const rivals = findings.filter((one) => one.rivals !== undefined);
   const hasWords = findings.some(({ join }) => join !== undefined);
   const rejoined = open.flatMap(({ id, rival }) => (rival?.isRejoined ? id : []));
@@ -90,6 +94,7 @@ export function listOpen(
   return {
     conflicts,
     rejoined,
+    closings: closingsOf(store, name, open, known),
     hasWords,
     isPartial: lacksRivals || ledgers.some((ledger) => ledger.row.quarantined),
     hasRivals:

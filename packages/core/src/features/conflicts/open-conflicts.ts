@@ -20,7 +20,7 @@ import type { KeptVersion } from "./kept-versions.ts";
 
 /** What the ledgers of a name say. */
 export interface Recorded {
-  readonly ledgers: readonly Ledger[];
+  readonly ledgers: readonly (Ledger & { readonly decoded: readonly Finding[] })[];
   readonly findings: readonly Finding[];
   readonly resolved: IdSet;
 }
@@ -52,10 +52,13 @@ const SURPLUS_ID = `c${"f".repeat(24)}`;
 const FORMER = { kind: "deleted", isFormer: true } as const;
 
 export function readRecorded(store: Store, name: string): Recorded {
-  const ledgers = readLedgers(store, name);
+  const ledgers = readLedgers(store, name).map((ledger) => ({
+    ...ledger,
+    decoded: ledger.findings.map(decodeFinding),
+  }));
   return {
     ledgers,
-    findings: ledgers.flatMap(({ findings }) => findings.map(decodeFinding)),
+    findings: ledgers.flatMap(({ decoded }) => decoded),
     resolved: idSetOf(ledgers.flatMap(({ resolved }) => resolved.flatMap((entry) => rangesOf(decodeResolved(entry))))),
   };
 }
@@ -89,7 +92,7 @@ export function readOpen(
   for (const [isFormer, own] of Map.groupBy(ledgers, ({ holder, origins }) =>
     isOfFormer(store, name, holder, origins),
   )) {
-    const findings = own.flatMap((ledger) => ledger.findings.map(decodeFinding));
+    const findings = own.flatMap(({ decoded }) => decoded);
     if (!isFormer) open.push(...visibleConflicts(findings, resolved, present));
     for (const part of assemble(findings, taken)) {
       const { id, place, atMs } = part;
@@ -126,7 +129,7 @@ export function resolve(
   return [
     ...(ids.clients.size === 0 ? [] : [markResolved(store, name, ids)]),
     ...ledgers.flatMap((ledger) => {
-      const findings = ledger.findings.filter((entry) => isSettled(idsOf(decodeFinding(entry).pieces)));
+      const findings = ledger.findings.filter((_, at) => isSettled(idsOf(ledger.decoded[at]!.pieces)));
       return removeEntries(ledger, { findings });
     }),
     ...versions.flatMap(({ id }) => removalOf(store, name, id)),

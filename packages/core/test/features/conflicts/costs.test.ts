@@ -3,9 +3,11 @@ import { afterEach, describe, expect, it, vi } from "vitest";
 import * as Y from "yjs";
 import { Child } from "../../../src/base/threads/child.ts";
 import { memoryTest, threadHeapMib } from "../../../src/base/threads/thread-memory.ts";
+import { readLedgers } from "../../../src/companions/conflict-ledger.ts";
 import { SharedWorkers } from "../../../src/engine/shared-workers.ts";
 import { WorkerPool } from "../../../src/engine/worker-pool.ts";
 import { lookUp } from "../../../src/settling/replicas.ts";
+import { schedulerOf } from "../../delays.ts";
 import { caller } from "../../integration/application.ts";
 import { settle, startPeer, until } from "../../peers.ts";
 import { edit, offlineUser } from "./outage.ts";
@@ -34,6 +36,24 @@ async function startWithConflict(options?) {
   expect(await listingOf(peer)).toContain("secret");
   return peer;
 }
+
+it("[CNF391] dismissing some of many conflicts reads none of the others, and discards their content", async () => {
+  const peer = await startPeer();
+  const keys = Array.from({ length: 40 }, (_, at) => `field${at}`);
+  await edit(peer, (doc) => doc.getMap("data").set("id", 1));
+  for (const [at, user] of [await offlineUser(peer), await offlineUser(peer)].entries())
+    await user.send((doc) => keys.forEach((key) => doc.getMap("data").set(key, `${key} of user ${at}`)));
+  await settle(peer);
+  const listed = await peer.conflicts({ name: "a" });
+  schedulerOf(peer).hold("conflicts");
+  const run = vi.spyOn(WorkerPool.prototype, "run");
+  for (const { id } of listed.slice(0, 5)) expect(await peer.dismissConflict("a", id)).toBe(true);
+  expect(run.mock.calls.map(([job]) => job.task)).toEqual(Array(5).fill("prepareClosing"));
+  expect(peer.status().conflicts).toBe(35);
+  expect(await peer.dismissConflict("a", listed[0].id)).toBe(false);
+  expect(await peer.conflicts({ name: "a" })).toEqual(listed.slice(5));
+  expect(readLedgers(lookUp(peer).replicas()[0].running.store, "a")[0].findings).toHaveLength(35);
+});
 
 describe("a repeated listing", () => {
   it("[CNF31] runs no task, is the caller's own, and follows each caller's rights", async () => {

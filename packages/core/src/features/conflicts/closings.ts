@@ -1,0 +1,71 @@
+/**
+ * Dismisses one of many conflicts without reading the others. A listing notes for each conflict which ids and ledger
+ * entries it consists of, and the index keeps that. Both functions run in the worker thread.
+ */
+import { decodeIdSet, deletionOf, difference, encodeIdSet } from "@yarrow/content/conflicts";
+import { idSetOf, idsOf, rangesOf } from "@yarrow/content/conflicts";
+import type { Incarnation } from "@yarrow/protocol";
+import type { Store } from "@yarrow/replica";
+import { findingItemsOf } from "../../companions/conflict-ledger.ts";
+import { incarnationOf } from "../../documents/reader.ts";
+import type { StateWrite } from "../../documents/writer.ts";
+import { CLOSINGS_MIN } from "./limits.ts";
+import { markResolved } from "./open-conflicts.ts";
+import type { OpenConflict, Recorded } from "./open-conflicts.ts";
+
+/** Sets of ids are encoded. The sides of one word have equal `ids`. */
+export interface Closing {
+  readonly incarnation: Incarnation;
+  readonly ids: string;
+  readonly entries: { readonly name: string; readonly incarnation: Incarnation; readonly id: string }[];
+}
+
+/** By the ids of the conflicts. Empty if closing one could change another, as with versions and shared findings. */
+export function closingsOf(
+  store: Store,
+  name: string,
+  open: readonly OpenConflict[],
+  { ledgers, resolved }: Recorded,
+): Map<string, Closing> {
+  if (open.length < CLOSINGS_MIN || open.some(({ version }) => version !== undefined)) return new Map();
+  const incarnation = incarnationOf(store, name);
+  const groups = [
+    ...Map.groupBy(
+      open.filter(({ rival }) => rival === undefined),
+      ({ ids }) => encodeIdSet(ids),
+    ),
+  ].map(([ids, conflicts]) => ({ conflicts, closing: { incarnation, ids, entries: [] } as Closing }));
+  const ranges = Map.groupBy(
+    groups.flatMap((group) => rangesOf(group.conflicts[0]!.ids).map(({ id, length }) => ({ ...id, length, group }))),
+    ({ client }) => client,
+  );
+  for (const ledger of ledgers)
+    for (const [at, item] of findingItemsOf(ledger).entries()) {
+      const ids = difference(idsOf(ledger.decoded[at]!.pieces), resolved);
+      const [first] = rangesOf(ids);
+      const owner =
+        first &&
+        ranges
+          .get(first.id.client)
+          ?.find(({ clock, length }) => clock <= first.id.clock && first.id.clock < clock + length)?.group;
+      if (owner === undefined) continue;
+      if (difference(ids, owner.conflicts[0]!.ids).clients.size > 0) return new Map();
+      owner.closing.entries.push({
+        name: ledger.row.name,
+        incarnation: ledger.row.incarnation,
+        id: encodeIdSet(idSetOf([item])),
+      });
+    }
+  return new Map(groups.flatMap(({ conflicts, closing }) => conflicts.map(({ id }) => [id, closing] as const)));
+}
+
+/** Undefined if the document has been deleted, renamed or created since the listing. */
+export function prepareClosing(
+  store: Store,
+  name: string,
+  { incarnation, ids, entries }: Closing,
+): StateWrite[] | undefined {
+  if (incarnationOf(store, name) !== incarnation) return undefined;
+  const removals = entries.map(({ id, ...ledger }) => ({ ...ledger, waiting: deletionOf(decodeIdSet(id)) }));
+  return [markResolved(store, name, decodeIdSet(ids)), ...removals];
+}
