@@ -30,7 +30,7 @@ const CLASSES: readonly (readonly [name: string, pattern: RegExp])[] = [
 ];
 /** Matches classes. `N` and `U` are changed characters of the classes `n` and `u`. */
 const WORD =
-  /(?:(?<![a0])[-+]{0,2}\.?(?=0))?(?:[a0]|(?<=0)[-.,:'](?=0)|(?<=a)'(?=a))+|[nNU](?:(?<=[nN])[nN]|(?<=[NU])[NU])*/g;
+  /(?:(?<![a0])[-+]{0,4}\.?(?=0))?(?:[a0]|(?<=0)[-.,:'](?=0)|(?<=a)'(?=a))+|[nNU](?:(?<=[nN])[nN]|(?<=[NU])[NU])*/g;
 /** Commas that group thousands, or one that begins the decimals. Other commas separate the entries of a list. */
 const NUMBER_WITH_COMMAS = /^[-+a]*(?:0{1,3}(?:,000)+(?:\.0+)?|(?:0+|0{1,3}(?:[.:']000)+),0+)(?:a[a0]*|-[0,.]+)?$/;
 

@@ -297,7 +297,7 @@ it.each(seeds(200))("[CNF381] [CNF383] random corrections are listed exactly whe
   expect(wordsOf(open()).sort()).toEqual(
     [...old.keys()]
       .filter(isJoined)
-      .flatMap((at) => sides.map((words) => words[at]))
+      .flatMap((at): string[] => sides.map((words) => words[at]))
       .sort(),
   );
   const user = below(2);

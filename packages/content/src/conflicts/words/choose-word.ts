@@ -10,8 +10,14 @@ import { unusedClient } from "../model/finding.ts";
 import { leaf } from "../model/trees.ts";
 import { Writer, formatsAfter } from "../restore/writer.ts";
 import type { Position, WriterOptions } from "../restore/writer.ts";
-import type { WordConflict } from "./open-words.ts";
-import type { SideRun } from "./stored-join.ts";
+import type { SideRun, StoredJoin, StoredSide } from "./stored-join.ts";
+import type { WordPlace } from "./word-places.ts";
+
+export interface WordChoice {
+  readonly join: StoredJoin;
+  readonly place: WordPlace;
+  readonly side: StoredSide;
+}
 
 /** Offsets count the visible characters of the line. */
 export interface WordEdit {
@@ -20,7 +26,7 @@ export interface WordEdit {
   readonly runs: readonly Pick<SideRun, "text" | "formats">[];
 }
 
-export function editOf({ join, place, side }: WordConflict): WordEdit {
+export function editOf({ join, place, side }: WordChoice): WordEdit {
   const { line, start, at } = place;
   if (join.seam !== undefined) return { removed: [], at: start + join.seam, runs: [{ text: " ", formats: {} }] };
   // A side includes what its author has added inside it, which must not appear twice.
@@ -54,11 +60,7 @@ export function editOf({ join, place, side }: WordConflict): WordEdit {
  * Writes the whole side again. If its characters merely stayed, two sites that choose different sides would delete both.
  * Now their choices are a join again. The word takes the formats of its place, unless `withFormats` and it has several.
  */
-export function chooseWord(
-  conflict: WordConflict,
-  options: WriterOptions,
-  withFormats: boolean,
-): Uint8Array | undefined {
+export function chooseWord(conflict: WordChoice, options: WriterOptions, withFormats: boolean): Uint8Array | undefined {
   const { line } = conflict.place;
   const edit = editOf(conflict);
   const { removed, runs } = edit;
@@ -78,7 +80,7 @@ export function chooseWord(
 }
 
 /** Call it before any item is split, because the line then no longer fits. */
-function positionOf({ join, place: { line } }: WordConflict, { removed, at }: WordEdit, writer: Writer): Position {
+function positionOf({ join, place: { line } }: WordChoice, { removed, at }: WordEdit, writer: Writer): Position {
   const doc = line.type.doc!;
   const isText = (offset: number): boolean =>
     offset >= 0 && offset < line.text.length && findItem(doc, line.idAt(offset))!.content instanceof Y.ContentString;

@@ -3,8 +3,9 @@ import * as Y from "yjs";
 import { difference, overlaps, union } from "../../model/id-sets.ts";
 import type { IdSet } from "../../model/id-sets.ts";
 import { between } from "../../words/side-edits.ts";
-import { mergedIds, sideIds } from "./stored-join.ts";
-import type { JoinFinding, SideRun, StoredSide } from "./stored-join.ts";
+import { mergedIds, sideIds } from "./join-findings.ts";
+import type { JoinFinding } from "./join-findings.ts";
+import type { SideRun, StoredSide } from "./stored-join.ts";
 
 export interface Sides {
   readonly sides: StoredSide[];

@@ -11,20 +11,19 @@ import type { Finding } from "../model/finding.ts";
 import { placeOf, settledCharacters } from "../model/rivals.ts";
 import type { ShownRival } from "../model/rivals.ts";
 import { editOf } from "./choose-word.ts";
+import type { WordChoice } from "./choose-word.ts";
 import { EarlierJoins } from "./earlier-joins.ts";
 import type { Sides } from "./earlier-joins.ts";
-import { keyOf, mergedIds, sideIds } from "./stored-join.ts";
-import type { JoinFinding, SideRun, StoredJoin, StoredSide } from "./stored-join.ts";
+import { keyOf, mergedIds, sideIds } from "./join-findings.ts";
+import type { JoinFinding } from "./join-findings.ts";
+import type { SideRun, StoredJoin } from "./stored-join.ts";
 import { WordPlaces } from "./word-places.ts";
 import type { WordPlace } from "./word-places.ts";
 
 /** One side of a joined word. */
-export interface WordConflict {
+export interface WordConflict extends WordChoice {
   readonly id: string;
   readonly group: string;
-  readonly join: StoredJoin;
-  readonly place: WordPlace;
-  readonly side: StoredSide;
   /** The ids under which its author is recorded. */
   readonly authored: IdSet;
   readonly users: readonly string[];

@@ -4,7 +4,6 @@
  * Editors move a paragraph by deleting it and writing it again. The word is then the one place with the same text whose
  * neighbouring words fit better than those of any other place did when the join was found.
  */
-import { crc32 } from "node:zlib";
 import * as Y from "yjs";
 import { offsetId } from "../../model/items.ts";
 import { between } from "../../words/side-edits.ts";
@@ -156,9 +155,14 @@ function contextOf(text: string, start: number, end: number): number[] {
     .reverse()
     .join("");
   return [before, text.slice(end, end + CONTEXT_CHARACTERS)].flatMap((side) => {
-    const hashes = [...(side.split("\n")[0]!.match(CONTEXT_WORD) ?? []), "\n"].map((word) => crc32(word));
+    const hashes = [...(side.split("\n")[0]!.match(CONTEXT_WORD) ?? []), "\n"].map(hashOf);
     return Array.from({ length: CONTEXT_WORDS }, (_, at) => hashes[at] ?? 0);
   });
+}
+
+/** FNV-1a. */
+function hashOf(word: string): number {
+  return word.split("").reduce((hash, unit) => Math.imul(hash ^ unit.charCodeAt(0), 16_777_619), 2_166_136_261);
 }
 
 function matchesOf(context: readonly number[], other: readonly number[]): number {

@@ -36,7 +36,14 @@ export function closingsOf(
     ),
   ].map(([ids, conflicts]) => ({ conflicts, closing: { incarnation, ids, entries: [] } as Closing }));
   const ranges = Map.groupBy(
-    groups.flatMap((group) => rangesOf(group.conflicts[0]!.ids).map(({ id, length }) => ({ ...id, length, group }))),
+    groups.flatMap((group) =>
+      rangesOf(group.conflicts[0]!.ids).map(({ id, length }) => ({
+        client: id.client,
+        clock: id.clock,
+        length,
+        group,
+      })),
+    ),
     ({ client }) => client,
   );
   for (const ledger of ledgers)

@@ -13,6 +13,7 @@ import type { Closing } from "./closings.ts";
 import { WORD_VALUES_CHARACTERS_MAX } from "./limits.ts";
 import { listChanges, restoreOptions } from "./list-changes.ts";
 import { presentOf, readOpen, readRecorded } from "./open-conflicts.ts";
+import type { OpenConflict, Recorded } from "./open-conflicts.ts";
 
 export interface Listed {
   readonly conflicts: Conflict[];
@@ -84,6 +85,17 @@ export function listOpen(
     const conflict = { id, name, kind, ...content, ...(changes && { changes }), text, ...origin };
     return version === undefined ? conflict : { ...conflict, version: version.id };
   });
+  return { conflicts, closings: closingsOf(store, name, open, known), ...joinsOf(store, name, open, known, present) };
+}
+
+/** What the index needs to know of the conflicts that depend on the present document. */
+function joinsOf(
+  store: Store,
+  name: string,
+  open: readonly OpenConflict[],
+  { ledgers }: Recorded,
+  present: ReturnType<typeof presentOf>,
+): Omit<Listed, "conflicts" | "closings"> {
   const own = ledgers.filter(({ holder }) => holder >= incarnationOf(store, name));
   const findings = own.flatMap(({ decoded }) => decoded);
   const rivals = findings.filter((one) => one.rivals !== undefined);
@@ -92,9 +104,7 @@ export function listOpen(
   const document = rivals.length === 0 && !hasWords ? undefined : readAlive(store, name);
   const lacksRivals = document !== undefined && (document.state === "incomplete" || present() === undefined);
   return {
-    conflicts,
     rejoined,
-    closings: closingsOf(store, name, open, known),
     hasWords,
     isPartial: lacksRivals || ledgers.some((ledger) => ledger.row.quarantined),
     hasRivals:

@@ -74,7 +74,7 @@ it("[CNF383] two sites that choose different sides get a conflict again", async 
   await cut(peers);
   for (const [at, peer] of peers.entries()) await peer.restoreConflict("a", listed[at].id);
   await heal(peers);
-  expect((await peers[0].conflicts({ name: "a" })).map(({ word }) => word.text).sort()).toEqual(["15", "20"]);
+  expect((await peers[0].conflicts({ name: "a" })).map(({ word }) => `${word.text}`).sort()).toEqual(["15", "20"]);
 });
 
 it("[CNF385] moving the paragraph keeps the conflict, and editing the word closes it", async () => {
