@@ -163,7 +163,11 @@ describe.each(BACKENDS.slice(0, 2))("%s", (_, create) => {
 
     it.each(ORDERS)("[COL99] a selection of $name keeps a row that the other writes", async ({ loads, other }) => {
       const device = await startShop(create());
-      await device.openPage(loads).visit("lines/", A);
+      const first = device.openPage(loads);
+      await first.visit("lines/", A);
+      // An open page of the current release would take the edit over, and the other's outbox would show its mark.
+      await expect.poll(device.rowNames).toEqual(expect.arrayContaining(ALL_OF_A.names));
+      first.client.close();
       const offline = device.openPage(other, { isOnline: false });
       await (await offline.open("lines/", B)).patch("lines/a/1", { note: "unsent" });
       offline.client.close();
