@@ -231,7 +231,9 @@ export class Ledger {
       if (source.tab?.device === device) source.heardAt ??= now();
       for (const change of waiting) {
         const isLater = this.changes.indexOf(source) > this.changes.indexOf(change);
-        if (isLater && source.tab?.device === device) continue;
+        // The store may put the calls that two tabs make at the same instant in either order.
+        const isSimultaneous = source.tab !== change.tab && source.at === change.at;
+        if (isLater && !isSimultaneous && source.tab?.device === device) continue;
         if (!mayAwaitRecord(change)) continue;
         change.seen.add(word);
         change.appliedTo.push(word);
