@@ -143,7 +143,9 @@ export class PartSender {
     transfer.upload = receipt.upload;
     transfer.offset += body.length;
     const fitting = Math.floor((body.length * BODY_PART_MS) / (performance.now() - startedAt + 1));
-    if (upload) this.#partBytes = Math.max(BODY_PART_BYTES_MIN, Math.min(fitting, BODY_PART_BYTES_MAX));
+    // The first part's time includes a new connection, so it counts only if even that small part has taken too long.
+    if (upload || fitting < body.length)
+      this.#partBytes = Math.max(BODY_PART_BYTES_MIN, Math.min(fitting, BODY_PART_BYTES_MAX));
     return undefined;
   }
 }
