@@ -57,8 +57,9 @@ export function keepUnmerged(document: OpenDocument, client: ClientInternals): v
     if (!kept || !Y.equalSnapshots(kept, snapshot)) {
       const { update, unreported } = encodeState(doc);
       kept = snapshot;
-      // A peer's updates still arrive until the silence is certain.
-      hasEdits = unreported.some(({ changed, origin }) => changed.size && origin !== provider);
+      // Updates of a peer and of the offline copy still arrive until the silence is certain.
+      const sources: unknown[] = [provider, `${client.offline}${name}`];
+      hasEdits = unreported.some(({ changed, origin }) => changed.size && !sources.includes(origin));
       client.unmerged.set(id, { name, update });
       if (hasEdits) void storeLatest();
       client.emit("unmerged");
