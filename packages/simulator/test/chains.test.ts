@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { seeds, sweep } from "@yarrow/testing/rounds";
 import { simulateChain } from "../src/simulate-chain.ts";
-import { simulateStalls } from "../src/simulate-stalls.ts";
+import { simulateStalls } from "./simulate-stalls.ts";
 
 // In these seeds, a beat overtakes the documents with which a follower has just caught up. In the first two,
 // a beat also overtakes a digest that waits behind a rate limit.

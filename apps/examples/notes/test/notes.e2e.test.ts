@@ -344,6 +344,7 @@ test("[WEB391] two users who have changed one word choose between their words wi
   await soon(() => status(ann)).toMatch(/^Saved/);
   await ben.setOffline(false);
   for (const user of [ann, ben]) await soon(() => conflictOf(user)).toMatch(/^Two people changed one word.*Ann: 105/);
+  expect(await conflictOf(ann)).toContain("Ben: 100");
   await press(ann, "Ben: 100");
   for (const user of [ann, ben])
     await soon(async () => [await user.text(), await conflictOf(user)]).toEqual(["Give 100", ""]);

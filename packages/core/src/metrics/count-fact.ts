@@ -34,13 +34,27 @@ const START = [
   "catch-up-overdue",
 ] as const;
 
+/** Facts that are reported only occasionally, so that a count would be meaningless. */
+const OCCASIONAL = [
+  "erased",
+  "reserved-created",
+  "merged",
+  "late-deletions",
+  "reserved-changed",
+  "ended",
+  "peer-named",
+  "tree-rebuilt",
+  "awareness-cut",
+] as const;
+
+type OccasionalFact = Extract<Fact, { readonly kind: (typeof OCCASIONAL)[number] }>;
 type StartFact = Extract<Fact, { readonly kind: (typeof START)[number] }>;
 type PlainFact = Extract<Fact, { readonly kind: keyof typeof PLAIN }>;
 
 /** Counts one fact. */
 export function countFact(to: Instruments, fact: Fact): void {
   if (isPlain(fact)) return to.add(PLAIN[fact.kind]);
-  if (isAboutStart(fact)) return;
+  if (isAboutStart(fact) || isOccasional(fact)) return;
   switch (fact.kind) {
     case "committed":
       return countCommit(to, fact);
@@ -95,16 +109,6 @@ export function countFact(to: Instruments, fact: Fact): void {
     case "rules-lack-memory":
     case "revocations-skipped":
       return; // These are reflected in gauges, which are read from the status.
-    case "erased":
-    case "reserved-created":
-    case "merged":
-    case "late-deletions":
-    case "reserved-changed":
-    case "ended":
-    case "peer-named":
-    case "tree-rebuilt":
-    case "awareness-cut":
-      return; // These are reported only occasionally, so a count would be meaningless.
     default:
       fact satisfies never;
   }
@@ -112,6 +116,10 @@ export function countFact(to: Instruments, fact: Fact): void {
 
 function isPlain(fact: Fact): fact is PlainFact {
   return Object.hasOwn(PLAIN, fact.kind);
+}
+
+function isOccasional(fact: Fact): fact is OccasionalFact {
+  return (OCCASIONAL as readonly string[]).includes(fact.kind);
 }
 
 function isAboutStart(fact: Fact): fact is StartFact {

@@ -2,11 +2,11 @@
  * Simulates random stalls and partitions in a chain of followers, among writes, idle times and requests for a beat. The
  * reported lag must never be below the true one, and a measurement must show a healed chain as fresh.
  */
-import { checkLag } from "./checkers/lag.ts";
-import type { SimulatedPeer } from "./peer.ts";
-import type { LineOptions } from "./simulate-line.ts";
-import { Star } from "./star.ts";
-import { violated } from "./witness.ts";
+import { checkLag } from "../src/checkers/lag.ts";
+import type { SimulatedPeer } from "../src/peer.ts";
+import type { LineOptions } from "../src/simulate-line.ts";
+import { Star } from "../src/star.ts";
+import { violated } from "../src/witness.ts";
 
 const FOLLOWERS = 4;
 const TURNS = 150;
