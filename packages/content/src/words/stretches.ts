@@ -41,6 +41,7 @@ export class MergedText {
       this.#views.fill(views, start, start + text.length);
       start += text.length;
     }
+    for (const side of [ONE, OTHER]) this.#rejoinPassages(side);
   }
 
   shows(view: number, offset: number): boolean {
@@ -64,6 +65,36 @@ export class MergedText {
       for (next = start; next < this.#text.length && !isSpace(next); next++)
         if (this.#views[next] !== 0) offsets.push(next);
       if (this.#isChangedByBoth(offsets)) yield* this.#stretchesIn(offsets);
+    }
+  }
+
+  /**
+   * A user types over a passage, and the editor takes their first space for the old one after it. The rest then follows
+   * that space, and ends with a new one. This swaps the roles of those two spaces, which changes no reading.
+   */
+  #rejoinPassages(side: number): void {
+    const views = this.#views;
+    const inserted = side | MERGED;
+    let hasRemovedSpace = false;
+    let isAfterInsertion = false;
+    for (let offset = 0; offset < views.length; offset++) {
+      if (views[offset] !== ALL) {
+        hasRemovedSpace ||= this.#text[offset] === " " && this.shows(BASE, offset) && !this.shows(side, offset);
+        isAfterInsertion ||= views[offset] === inserted;
+        continue;
+      }
+      if (hasRemovedSpace && isAfterInsertion && this.#text[offset] === " ") {
+        let last = offset;
+        for (let next = offset + 1; views[next] === inserted || views[next] === 0; next++)
+          if (views[next] !== 0) last = next;
+        if (last > offset && this.#text[last] === " ") {
+          views[offset] = inserted;
+          views[last] = ALL;
+          offset = last;
+        }
+      }
+      isAfterInsertion = false;
+      hasRemovedSpace &&= this.#text[offset] !== " ";
     }
   }
 

@@ -51,6 +51,7 @@ describe("joins", () => {
     ["Do [a+not ][b+not ]give", "not", "not", "not not"],
     ["at [a+-][b+-]2.5 degrees", "-2.5", "-2.5", "--2.5"],
     ["at [b+7][a+-][b-5] degrees", "-5", "7", "7-"],
+    ["Hi. [a-We rec][ab-ie][b+ei][a-ve it.][a+It] [a+is late. ]Bye.", "It is late.", "We receive it.", "eiIt is late."],
     ["Do no[a+t no][b+t no]w", "not now", "not now", "not not now"],
     ["Give [ab-10 ][a+10 ][b+15 ]mg", "10", "15", "10 15"],
     ["a [b-b][b+f][a+ig b]ox", "big box", "big fox", "fig box"],
