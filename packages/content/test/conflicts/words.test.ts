@@ -143,6 +143,17 @@ it("[CNF384] three sides of one word are listed, and the join of the first two i
   expect(textOf(restore(1)).toString()).toBe("Give 20 mg.");
 });
 
+it("[CNF384] three sides of one word are listed once in a script without spaces", () => {
+  const words = ["大阪", "東京", "東北"];
+  const { open } = merge(
+    plain("場所は京都です"),
+    words.map((word) => correct("京都", word)),
+  );
+  expect(open().map((one) => showWord(one, true).value)).toEqual(
+    ["東北", "大阪", "東京"].map((word) => `場所は${word}です`),
+  );
+});
+
 it("[CNF384] two sides that a third has removed with their neighbours are still listed apart", () => {
   const edits = [correct("10", "15"), correct("10", "20"), correct("Give 10 mg now", "Stop")];
   expect(wordsOf(merge(plain("Give 10 mg now."), edits).open()).sort()).toEqual([

@@ -65,9 +65,15 @@ export function openWords(doc: Y.Doc, findings: readonly Finding[], resolved: Id
   });
   const byRange = Map.groupBy(located, ({ all, place }) => JSON.stringify(rangeOf(place, all[0]!.join)));
   const earlier = new EarlierJoins(open);
-  return [...byRange.values()].flatMap((same) =>
-    conflictsOf(earlier.sidesOf(same.flatMap(({ all }) => all)), same[0]!.place),
-  );
+  const words = [...byRange.values()].map((same) => {
+    const own = same.flatMap(({ all }) => all);
+    return { own, all: earlier.sidesOf(own), place: same[0]!.place };
+  });
+  // Without spaces, an earlier join is still found inside the later one that lists its sides.
+  const included = new Set(words.flatMap(({ all }) => shorterJoinsOf(all)));
+  return words
+    .filter(({ own }) => !own.every((finding) => included.has(finding)))
+    .flatMap(({ all, place }) => conflictsOf(all, place));
 }
 
 /** Without `isWhole`, or if the line is long, `value` is only the side's word. */
@@ -84,6 +90,11 @@ export function showWord(conflict: WordConflict, isWhole: boolean): ShownWord {
   const current = line.text;
   const isRich = line.type instanceof Y.XmlText || line.type instanceof Y.XmlElement;
   return { ...shown, current, ...(!isRich && value !== null && { changes: [{ ...where, value, current }] }) };
+}
+
+/** Only shorter ones count, so that two joins cannot hide each other. */
+function shorterJoinsOf({ findings }: Sides): JoinFinding[] {
+  return findings.filter(({ join }) => join.merged.length < findings[0]!.join.merged.length);
 }
 
 /** The first finding is one that is at `place`. */
