@@ -26,6 +26,8 @@ export interface SideEdits {
 }
 
 const SENTENCE_END = /[\n。！？]|[.!?]\S*\s/u;
+/** A skin tone, a joiner or a combining mark changes the character before it, and cannot stand alone. */
+const EXTENDS_CHARACTER = /^(?:\p{Emoji_Modifier}|\u200D|\p{M})/u;
 
 export function editsOf(text: MergedText, stretch: Stretch, side: number): SideEdits {
   const [base, own] = [stretch.words.get(BASE)!, stretch.words.get(side)!];
@@ -42,7 +44,8 @@ export function editsOf(text: MergedText, stretch: Stretch, side: number): SideE
   const replaced = new Set(replacements.flatMap(({ fresh }) => fresh));
   const inserted = stretch.offsets.filter((offset) => text.shows(side, offset) && !text.shows(BASE, offset));
   const hasDeleted = stretch.offsets.some((offset) => text.shows(BASE, offset) && !text.shows(side, offset));
-  const isWholeAddition = !hasDeleted && isUnspaced(text.read(side, inserted).text.replaceAll(/\p{P}/gu, ""));
+  const insertion = text.read(side, inserted).text.replaceAll(/\p{P}/gu, "");
+  const isWholeAddition = !hasDeleted && isUnspaced(insertion) && !EXTENDS_CHARACTER.test(insertion);
   const parts = new Set(isWholeAddition ? [] : replacements.flatMap((one) => charactersOf(text, stretch, side, one)));
   return {
     replacements,

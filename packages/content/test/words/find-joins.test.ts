@@ -58,6 +58,7 @@ describe("joins", () => {
     ["服用[a+二]十[b-五][b+八]毫克", "二十五", "十八", "二十八"],
     ["今日は[ab-晴れ][a+曇り][b+雨]です", "曇り", "雨", "曇り雨"],
     ["今日は[a-晴][a+曇][b-れ][b+天]です", "曇れ", "晴天", "曇天"],
+    ["Vote: [b-👍][a+🏽][b+🎉]", "👍🏽", "🎉", "🏽🎉"],
     ["Vote: [ab-👍][a+👎][b+🎉]", "👎", "🎉", "👎🎉"],
     ["Hi. [a-We will ][ab-go][b+run][a- home.] Bye.", "", "We will run home.", "run"],
     ["Hi. [a-We rec][ab-ie][b+ei][a-ve it.][a+It is late.] Bye.", "It is late.", "We receive it.", "eiIt is late."],
