@@ -3,3 +3,4 @@
 const lazy = require("./lazy.cjs");
 
 exports.collection = lazy("collection", "collection");
+exports.record = lazy("collection", "record");

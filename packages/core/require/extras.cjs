@@ -2,6 +2,7 @@
 "use strict";
 const lazy = require("./lazy.cjs");
 
+exports.conflicts = lazy("extras", "conflicts");
 exports.createFetch = lazy("extras", "createFetch");
 exports.sendOfflineEdits = lazy("extras", "sendOfflineEdits");
 // This module does not use Yjs.

@@ -148,8 +148,8 @@ describe("a device's store", () => {
     const box = previous.outbox(openPage(previous, wire, offline));
     await expect(box.saved()).rejects.toMatchObject({ code: "storage" });
     await expect.poll(() => codesOf(box)).toEqual([" storage"]);
-    expect(await storedText(peer)).toBe("new Monday");
-    expect(await peer.files("note")).toMatchObject([{ filename: "new", complete: true }]);
+    await expect.poll(() => storedText(peer)).toBe("new Monday");
+    await expect.poll(() => peer.files("note")).toMatchObject([{ filename: "new", complete: true }]);
 
     await outbox(openPage(current, wire, offline)).saved();
     expect((await ordersAt(peer))["orders/1"]).toEqual({ open: true, new: true });
