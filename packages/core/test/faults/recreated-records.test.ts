@@ -51,3 +51,30 @@ it("[FLT1] [CNF25] a late file follows restored edits, after whichever commit th
   };
   await expect(run.verify(steps, "vitest run packages/core/test/faults/recreated-records")).resolves.toBeUndefined();
 });
+
+it("[FLT1] [LIN3] a site that has missed a deletion and a restore changes only a conflict", LONG, async () => {
+  const run = new Run(1);
+  const { sites } = run;
+  const [office, shop, depot] = sites.all;
+  const name = `${sites.prefix}order`;
+  const patch = ({ peer }, fields) => peer.write(name, fields, { format: "merge-patch", root: "data", shared: true });
+  const steps = async () => {
+    await patch(office, { street: "Old Street" });
+    await run.heal();
+    for (const site of [shop, depot]) await sites.cut(site);
+    await patch(shop, { town: "Leeds" });
+    await office.peer.delete(name);
+    await sites.connect(shop);
+    await sites.settle();
+    await office.peer.restoreConflict(name, (await office.peer.conflicts({ name }))[0].id);
+    await patch(depot, { street: "New Street" });
+    await run.heal();
+    for (const { peer } of sites.all) {
+      expect((await peer.show(name)).roots.data.value).toEqual({ street: "Old Street", town: "Leeds" });
+      expect(await peer.conflicts({ name })).toMatchObject([
+        { kind: "deleted", changes: [{ path: ["street"], value: "New Street", current: "Old Street" }] },
+      ]);
+    }
+  };
+  await expect(run.verify(steps, "vitest run packages/core/test/faults/recreated-records")).resolves.toBeUndefined();
+});

@@ -5,6 +5,7 @@
  * 2. An array has a value that one user wrote, unless it is listed as a conflict.
  * 3. Every value is in a record or in a conflict, unless a user who saw it has replaced or deleted it.
  * 4. A field has only a value that was written to it. One that a site has replaced or deleted returns only by a restore.
+ *    A cut-off site that still has an earlier incarnation of the record cannot remove the restored value.
  */
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
@@ -22,6 +23,8 @@ export class RecreatedRecords {
   /** Every value with its record and field, and those that a site has replaced or deleted since their last restore. */
   readonly #places = new Map<string, string>();
   readonly #removed = new Set<string>();
+  /** The latest incarnation into which each value has been restored. */
+  readonly #restoredInto = new Map<string, number>();
   #count = 0;
 
   constructor(run) {
@@ -38,12 +41,12 @@ export class RecreatedRecords {
     await sites.settle();
     const who = `tablet ${this.#tablets.indexOf(tablet)}`;
     const carried = tablet.records.state.records.find((record) => record.name === name)?.value;
-    if (choice < 0.25) await this.#patch(who, name, carried, (patch) => tablet.records.patch(name, patch));
+    if (choice < 0.25) await this.#patch({ label: who }, name, carried, (patch) => tablet.records.patch(name, patch));
     else if (choice < 0.43) await this.#visit(who, tablet, site);
     else if (choice < 0.6)
-      await this.#patch(label, name, await recordAt(peer, name), (patch) => peer.write(name, patch, SHARED));
-    else if (choice < 0.7) await this.#delete(label, name, await recordAt(peer, name), () => peer.delete(name));
-    else if (choice < 0.73) await this.#delete(who, name, carried, () => tablet.records.delete(name));
+      await this.#patch(site, name, await recordAt(peer, name), (patch) => peer.write(name, patch, SHARED));
+    else if (choice < 0.7) await this.#delete(site, name, await recordAt(peer, name), () => peer.delete(name));
+    else if (choice < 0.73) await this.#delete({ label: who }, name, carried, () => tablet.records.delete(name));
     else if (choice < 0.88)
       await this.#restore(site, random.pick(await peer.conflicts({ prefix: sites.prefix + PREFIX })));
     else {
@@ -98,7 +101,7 @@ export class RecreatedRecords {
     }
   }
 
-  async #patch(who, name, seen, write) {
+  async #patch(writer, name, seen, write) {
     const value = `value-${this.#count++}-`;
     const [patch, replaced] = this.#random.pick([
       [{ status: value }, seen?.status],
@@ -108,25 +111,27 @@ export class RecreatedRecords {
       [{ address: { street: value } }, seen?.address?.street],
       [{ address: null, status: value }, [seen?.address, seen?.status]],
     ]);
-    this.#note(`${who}: patch ${name} with ${JSON.stringify(patch)}`);
+    this.#note(`${writer.label}: patch ${name} with ${JSON.stringify(patch)}`);
     this.#forget(replaced);
     this.#places.set(value, `${name} ${Object.keys(patch.address ?? patch).at(-1)}`);
-    await write(patch);
-    this.#remove(who, replaced);
+    await this.#remove(writer, name, replaced, () => write(patch));
     this.#values.add(value);
   }
 
-  async #delete(who, name, seen, call) {
+  async #delete(writer, name, seen, call) {
     if (seen === undefined) return;
-    this.#note(`${who}: delete ${name}`);
+    this.#note(`${writer.label}: delete ${name}`);
     this.#forget(seen);
-    await call();
-    this.#remove(who, seen);
+    await this.#remove(writer, name, seen, call);
   }
 
-  /** A tablet's change can become a conflict instead, and then removes nothing. */
-  #remove(who, removed) {
-    if (!who.startsWith("tablet")) for (const value of valuesIn(removed)) this.#removed.add(value);
+  /** Runs a call that removes values. That of a tablet, which has no `peer`, can become a conflict instead. */
+  async #remove({ peer }, name, removed, call) {
+    const before = await peer?.show(name);
+    await call();
+    if (before === undefined) return;
+    for (const value of valuesIn(removed))
+      if (before.incarnation >= (this.#restoredInto.get(value) ?? 0)) this.#removed.add(value);
   }
 
   async #visit(who, tablet, site) {
@@ -143,7 +148,8 @@ export class RecreatedRecords {
     if (conflict === undefined) return;
     this.#note(`${label}: restore ${JSON.stringify(conflict)}`);
     const wasDeleted = (await recordAt(peer, conflict.name)) === undefined;
-    if (await restoreAsListed(peer, conflict))
+    const isRestored = await restoreAsListed(peer, conflict);
+    if (isRestored)
       this.#forget(
         conflict.changes?.map(({ current }) => current),
         conflict.value,
@@ -151,7 +157,11 @@ export class RecreatedRecords {
     // A deleted record comes back whole, and so does a removed object, whose other fields are in `changes`.
     const listed = [conflict.value, conflict.changes?.map(({ value }) => value)];
     const restored = wasDeleted ? await recordAt(peer, conflict.name) : listed;
-    for (const value of valuesIn(restored)) this.#removed.delete(value);
+    const { incarnation } = await peer.show(conflict.name);
+    for (const value of valuesIn(restored)) {
+      this.#removed.delete(value);
+      if (isRestored) this.#restoredInto.set(value, Math.max(incarnation, this.#restoredInto.get(value) ?? 0));
+    }
   }
 
   #forget(replaced, except?) {
