@@ -14,8 +14,9 @@ import type { ArchiveRow } from "./archive-row.ts";
 const REPLAYED_BYTES_MAX = 8 * 1024 * 1024;
 
 /**
- * `merged` is the union of the rows. Returns undefined if the document needs no search. Otherwise returns its state, which
- * now names as deleted what the races have hidden, so that the search passes over it.
+ * `merged` is the union of the rows. Returns undefined if the document needs no search. Otherwise returns its state.
+ * If a cut-off peer has written to it, that state names as deleted what the races have hidden, so that the search passes
+ * over it. Any other state stays as it is, because it must keep the fingerprint that it had in the cluster.
  */
 export async function stateToSearch(rows: readonly ArchiveRow[], merged: Uint8Array): Promise<Uint8Array | undefined> {
   const { sections, deletes } = scanUpdate(merged, MERGED_LIMITS);
@@ -39,7 +40,8 @@ export async function stateToSearch(rows: readonly ArchiveRow[], merged: Uint8Ar
   }
   const raced = hidden.filter(({ wasOnline }) => wasOnline);
   if (raced.length === hidden.length) return undefined;
-  return raced.length === 0 ? merged : mergeUpdates([merged, deletionOf(idSetOf(raced))]);
+  const hadOutage = rows.some(({ cutOffPeer }) => cutOffPeer !== undefined);
+  return raced.length > 0 && hadOutage ? mergeUpdates([merged, deletionOf(idSetOf(raced))]) : merged;
 }
 
 /** The rows of a cut-off peer that follow one of another such peer within `ms`. `rows` are in the order of arrival. */
