@@ -36,7 +36,7 @@ const BY_NAME = {
   read: async (host, name) => expect((await host.read(name, TEXT)).content).toBe("old"),
   record: async (host, name) => expect(await host.record(name)).toEqual({ name, value: {}, base: expect.any(String) }),
   write: async (host, name, own) => {
-    await host.write(name, "new", TEXT);
+    await host.write(name, "new", { ...TEXT, overwrite: true });
     expect(await textOf(own, name)).toBe("new");
   },
   writeRecords: async (host, name, own) => {
