@@ -21,17 +21,24 @@ export interface Join {
   readonly seam?: number;
 }
 
+/** For each writer, one run for each of these offsets, in which both sides have made only that writer's edits. */
+export type LoneWriters = (offsets: readonly number[]) => Iterable<readonly Run[]>;
+
+type Additions = Pick<SideEdits, "added" | "shifted">;
 type Both<T> = readonly [one: T, other: T];
 
 const SIDES = [ONE, OTHER] as const;
 
-/** `runs` is a whole text in order, including what is deleted. Pass anything else that takes a position as "\n". */
-export function findJoins(runs: readonly Run[]): Join[] {
+/**
+ * `runs` is a whole text in order, including what is deleted. Pass anything else that takes a position as "\n". Pass
+ * `writers` if a side may be restored, so that no writer's addition becomes a part of `merged`.
+ */
+export function findJoins(runs: readonly Run[], writers?: LoneWriters): Join[] {
   const text = new MergedText(runs);
-  return [...text.stretches()].flatMap((stretch) => joinIn(text, stretch) ?? []);
+  return [...text.stretches()].flatMap((stretch) => joinIn(text, stretch, writers) ?? []);
 }
 
-function joinIn(text: MergedText, stretch: Stretch): Join | undefined {
+function joinIn(text: MergedText, stretch: Stretch, writers?: LoneWriters): Join | undefined {
   const merged = stretch.words.get(MERGED)!;
   const sides = SIDES.map((side) => stretch.words.get(side)!);
   // A sign or a mark that has lost its number is no word, but is left over from one.
@@ -47,17 +54,38 @@ function joinIn(text: MergedText, stretch: Stretch): Join | undefined {
   const isAdded = (offset: number): boolean => edits.some(({ added }) => added.has(offset));
   const changesOldWord = ({ offsets }: Reading): boolean =>
     offsets.some((offset) => !inAddedWords.has(offset) && !isAdded(offset));
-  const disputed = stretch.offsets.filter((offset) => !isAdded(offset));
   if (repeatEachOther(edits) && !edits.some(hasLostWords))
     return joinOf(
       text,
       stretch,
       edits.some(({ replacements }) => replacements.length > 0) ? stretch.offsets : stretch.offsets.filter(isAdded),
     );
-  if (unwritten.some(changesOldWord) || haveRivals(edits, merged))
-    return withShifted(text, joinOf(text, stretch, disputed), edits);
+  if (unwritten.some(changesOldWord) || haveRivals(edits, merged)) {
+    const additions = writers === undefined ? additionsOf(edits) : loneAdditionsOf(stretch, writers);
+    const disputed = stretch.offsets.filter((offset) => !additions.added.has(offset));
+    return withShifted(text, joinOf(text, stretch, disputed), additions.shifted);
+  }
   const [ones, others] = [edits[0].addedWords, edits[1].addedWords];
   return unwritten.map((word) => seamIn(text, stretch, word, [ones, others])).find((join) => join !== undefined);
+}
+
+/** What each writer has only added. The edits of other users must not make that a part of a replacement. */
+function loneAdditionsOf(whole: Stretch, writers: LoneWriters): Additions {
+  // A writer may have seen characters that no reading shows.
+  const offsets = between(whole.offsets[0]!, whole.offsets.at(-1)! + 1);
+  const all = [...writers(offsets)].map((runs) => {
+    const alone = new MergedText(runs);
+    return additionsOf([...alone.stretches()].map((stretch) => editsOf(alone, stretch, ONE)));
+  });
+  const inText = (own: Iterable<number>): number[] => [...own].map((at) => offsets[at]!);
+  return {
+    added: new Set(all.flatMap(({ added }) => inText(added))),
+    shifted: all.flatMap(({ shifted }) => shifted.map((one) => ({ text: one.text, offsets: inText(one.offsets) }))),
+  };
+}
+
+function additionsOf(edits: readonly SideEdits[]): Additions {
+  return { added: new Set(edits.flatMap(({ added }) => [...added])), shifted: edits.flatMap(({ shifted }) => shifted) };
 }
 
 function repeatEachOther(edits: Both<SideEdits>): boolean {
@@ -107,13 +135,12 @@ function haveRivals([one, other]: Both<SideEdits>, merged: readonly Reading[]): 
 }
 
 /** A shifted addition shares characters with the disputed word, so it cannot stay. The other side includes it instead. */
-function withShifted(text: MergedText, join: Join, edits: Both<SideEdits>): Join {
+function withShifted(text: MergedText, join: Join, shifted: readonly Reading[]): Join {
+  const inOrder = shifted.toSorted((left, right) => startOf([left]) - startOf([right]));
   const sideOf = (at: 0 | 1): Reading => {
-    const own = join.sides[at];
-    const first = edits[1 - at]!.replacements.find(({ shifted }) => shifted.length > 0);
-    if (first === undefined || startOf(first.old) !== startOf([join.base])) return own;
-    const added = text.read(SIDES[1 - at]!, between(startOf(first.shifted), startOf(first.fresh.slice(-1))));
-    return { text: added.text + own.text, offsets: [...added.offsets, ...own.offsets] };
+    const isLacked = (offset: number): boolean => !text.shows(BASE, offset) && !text.shows(SIDES[at], offset);
+    const parts = [...inOrder.filter(({ offsets }) => offsets.some(isLacked)), join.sides[at]];
+    return { text: parts.map((part) => part.text).join(""), offsets: parts.flatMap(({ offsets }) => offsets) };
   };
   return { ...join, sides: [sideOf(0), sideOf(1)] };
 }

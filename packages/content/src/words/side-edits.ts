@@ -23,6 +23,8 @@ export interface SideEdits {
   readonly addedWords: readonly Reading[];
   /** The offsets of the characters that it has only added, including spaces and punctuation. */
   readonly added: ReadonlySet<number>;
+  /** The shifted words of each replacement, with the separators after them. */
+  readonly shifted: readonly Reading[];
 }
 
 const SENTENCE_END = /[\n。！？]|[.!?]\S*\s/u;
@@ -51,6 +53,9 @@ export function editsOf(text: MergedText, stretch: Stretch, side: number): SideE
     replacements,
     addedWords: news.flat().filter((word) => !replaced.has(word)),
     added: new Set(inserted.filter((offset) => !parts.has(offset))),
+    shifted: replacements
+      .filter(({ shifted }) => shifted.length > 0)
+      .map(({ fresh }) => text.read(side, between(startOf(fresh), startOf(fresh.slice(-1))))),
   };
 }
 

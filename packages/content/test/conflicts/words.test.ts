@@ -125,6 +125,96 @@ it.each([
   expect(open().map((_, user) => textOf(restore(user)).toString())).toEqual(restored);
 });
 
+const ORDER = "Give 10 mg daily now.";
+/** Each step replaces the first text by the second. */
+const inSteps = (steps) => (doc) => {
+  for (const [old, fresh] of steps) correct(old, fresh)(doc);
+};
+
+/** The text after a restore, for each side that is listed. */
+function restoredTexts({ log, open }): string[] {
+  return [...open().keys()].map((at) => {
+    const update = chooseWord(open()[at], { fence: new Set() }, true);
+    return textOf(docOf(update === undefined ? log : [...log, update])).toString();
+  });
+}
+
+it.each([
+  {
+    kind: "a word between two corrections that the other side has rewritten as one",
+    users: [
+      [["mg daily", "kg"]],
+      [
+        ["mg", "ml slowly"],
+        ["daily", "weekly"],
+      ],
+    ],
+    restored: ["Give 10 kg slowly now.", "Give 10 ml slowly weekly now."],
+  },
+  {
+    kind: "a word that shares its first letter with a word in a rewritten passage",
+    users: [[["mg daily", "kg"]], [["daily", "diluted daily"]]],
+    restored: ["Give 10 diluted kg now.", "Give 10 mg diluted daily now."],
+  },
+  {
+    kind: "a word beside one that a second user has deleted, and a third has replaced",
+    users: [[["10", "about 10"]], [["10 ", ""]], [["10", "37"]]],
+    restored: ["Give about mg daily now.", "Give about 37 mg daily now."],
+  },
+  {
+    kind: "a word after one that two other users have replaced",
+    users: [[["daily", "daily slowly"]], [["mg daily", "kg"]], [["mg daily", "ounces"]]],
+    restored: ["Give 10  slowly ounces now.", "Give 10  slowly mg daily now.", "Give 10  slowly kg now."],
+  },
+  {
+    kind: "a word after a correction, although two other users have removed the space after it",
+    users: [[["10 ", ""]], [["10", "20 whole"]], [["10 mg", "37"]]],
+    restored: ["Give 20 whole mg daily now.", "Give 20 whole 37 daily now."],
+  },
+])("[CNF382] every restore keeps $kind", ({ users, restored }) => {
+  expect(restoredTexts(merge(plain(ORDER), users.map(inSteps)))).toEqual(restored);
+});
+
+it("[CNF382] a restore keeps an added word that arrives in one update with another user's replacement", () => {
+  const site = (doc) => {
+    const base = [Y.encodeStateAsUpdate(doc)];
+    const edits = [correct("daily", "daily slowly"), correct("mg daily", "kg")];
+    for (const update of edits.flatMap((edit, at) => edited(base, edit, 200 + at))) Y.applyUpdate(doc, update);
+  };
+  expect(restoredTexts(merge(plain(ORDER), [correct("mg daily", "ounces"), site]))).toEqual([
+    "Give 10  slowly ounces now.",
+    "Give 10  slowly kg now.",
+  ]);
+});
+
+it.each(seeds(300))(
+  "[CNF382] no restore removes or repeats a word that one of up to three users added, seed %i",
+  (seed) => {
+    const { below } = congruential(seed * 7919 + 1);
+    const old = ["Give", "10", "mg", "daily", "now"];
+    const corrections = [
+      ["Take", "15", "ml", "dayly", "soon"],
+      ["Gave", "20", "kg", "weekly", "new"],
+      ["Use", "37", "mcg", "twice", "not"],
+    ];
+    const first = below(3);
+    const users = corrections.slice(0, seed % 3 === 0 ? 2 : 3).map((fresh, user) => {
+      // A user's addition beside their own deletion would be a replacement, so each user makes only one of the two.
+      const isAdding = below(3) > 0;
+      const places = isAdding ? [first, first + 1].slice(below(2)) : [first + below(2)];
+      return places.map((at) => {
+        const [word, added] = [old[at], `X${user}Y${at}Z`];
+        if (!isAdding) return below(2) === 0 ? [`${word} `, ""] : [`${word} ${old[at + 1]}`, fresh[at]];
+        const texts = [fresh[at], `${word} ${added}`, `${added} ${word}`, `${word[0]}${added} ${word}`];
+        return [word, [...texts, `${fresh[at]} ${added}`][below(5)]];
+      });
+    });
+    const addedIn = (text: string): string[] => (text.match(/X\dY\dZ/g) ?? []).toSorted();
+    for (const text of restoredTexts(merge(plain(ORDER), users.map(inSteps))))
+      expect(addedIn(text), `${JSON.stringify(users)} gives ${text}`).toEqual(addedIn(users.join()));
+  },
+);
+
 it("[CNF382] restoring either side parts two additions that have joined two numbers", () => {
   const { restore } = merge(plain("Log\n"), [correct("Log\n", "Log\nRoom 12"), correct("Log\n", "Log\n3 pumps")]);
   expect([0, 1].map((user) => textOf(restore(user)).toString())).toEqual([

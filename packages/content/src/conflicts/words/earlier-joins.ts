@@ -1,7 +1,8 @@
 /** If a third side meets the join of two others, its rival is a word that nobody wrote. That join's sides take its place. */
 import * as Y from "yjs";
-import { difference, overlaps, union } from "../../model/id-sets.ts";
+import { difference, intersection, rangesOf, union } from "../../model/id-sets.ts";
 import type { IdSet } from "../../model/id-sets.ts";
+import { findItem } from "../../model/items.ts";
 import { between } from "../../words/side-edits.ts";
 import { mergedIds, sideIds } from "./join-findings.ts";
 import type { JoinFinding } from "./join-findings.ts";
@@ -17,9 +18,11 @@ export interface Sides {
 const SIDES_MAX = 64;
 
 export class EarlierJoins {
+  readonly #doc: Y.Doc;
   readonly #byStart: Map<string, JoinFinding[]>;
 
-  constructor(findings: readonly JoinFinding[]) {
+  constructor(doc: Y.Doc, findings: readonly JoinFinding[]) {
+    this.#doc = doc;
     this.#byStart = Map.groupBy(
       findings.filter(({ join }) => join.parts.length > 0),
       ({ join }) => join.start.join(),
@@ -53,8 +56,10 @@ export class EarlierJoins {
       )
       .filter(({ join, place }) => {
         const merged = mergedIds(join);
-        const removed = difference(union(...join.sides.map(sideIds)), merged);
-        return !later.includes(place.id) && difference(merged, ids).clients.size === 0 && !overlaps(removed, ids);
+        // The other characters of its sides were removed by the merge, or are additions, which stay.
+        const others = intersection(difference(union(...join.sides.map(sideIds)), merged), ids);
+        const showsRemoved = rangesOf(others).some(({ id }) => findItem(this.#doc, id)?.deleted !== false);
+        return !later.includes(place.id) && difference(merged, ids).clients.size === 0 && !showsRemoved;
       });
     const [largest] = inside.toSorted(
       (left, right) => right.join.merged.length - left.join.merged.length || (left.place.id < right.place.id ? -1 : 1),
@@ -69,8 +74,9 @@ function replaceIn(outer: StoredSide, merged: IdSet, inner: StoredSide): StoredS
     run.text.split("").map((text, at): SideRun => ({ ...run, id: [run.id[0], run.id[1] + at], text })),
   );
   const isMerged = ({ id }: SideRun): boolean => Y.isDeleted(merged, Y.createID(...id));
-  const kept = characters.filter((one) => !isMerged(one));
+  const replaced = union(merged, sideIds(inner));
+  const isKept = ({ id }: SideRun): boolean => !Y.isDeleted(replaced, Y.createID(...id));
   const at = characters.findIndex(isMerged);
-  const runs = [...kept.slice(0, at), ...inner.runs, ...kept.slice(at)];
+  const runs = [...characters.slice(0, at).filter(isKept), ...inner.runs, ...characters.slice(at).filter(isKept)];
   return { ...inner, runs, isPartial: outer.isPartial || inner.isPartial };
 }

@@ -63,8 +63,11 @@ export function openWords(doc: Y.Doc, findings: readonly Finding[], resolved: Id
     const place = all.map(({ join }) => places.find(join)).find((found) => found !== undefined);
     return place === undefined ? [] : { all, place };
   });
-  const byRange = Map.groupBy(located, ({ all, place }) => JSON.stringify(rangeOf(place, all[0]!.join)));
-  const earlier = new EarlierJoins(open);
+  // A side may only replace the characters that its own join disputes.
+  const byRange = Map.groupBy(located, ({ all, place }) =>
+    JSON.stringify([rangeOf(place, all[0]!.join), place.offsets]),
+  );
+  const earlier = new EarlierJoins(doc, open);
   const words = [...byRange.values()].map((same) => {
     const own = same.flatMap(({ all }) => all);
     return { own, all: earlier.sidesOf(own), place: same[0]!.place };
