@@ -215,6 +215,28 @@ it.each(seeds(300))(
   },
 );
 
+it("[CNF383] a passage is restored whole if its editor has stored each key as a difference from the left", () => {
+  const [old, fresh] = ["We will recieve the goods.", "Delivery is on Friday."];
+  const page = (passage: string): string => `Hello. ${passage} Bye.`;
+  const retype = (doc) => {
+    for (let length = 1; length <= fresh.length; length++)
+      correct(textOf(doc).toString(), page(fresh.slice(0, length)))(doc);
+  };
+  const edits = [retype, correct("recieve", "receive")];
+  const texts = [page(fresh), page("We will receive the goods.")];
+  for (const order of [
+    [0, 1],
+    [1, 0],
+  ]) {
+    const merged = merge(
+      plain(page(old)),
+      order.map((at) => edits[at]),
+    );
+    expect(restoredTexts(merged)).toEqual(order.map((at) => texts[at]));
+    expect(merged.open().map(({ users }) => users)).toEqual([["user 0"], ["user 1"]]);
+  }
+});
+
 it("[CNF382] restoring either side parts two additions that have joined two numbers", () => {
   const { restore } = merge(plain("Log\n"), [correct("Log\n", "Log\nRoom 12"), correct("Log\n", "Log\n3 pumps")]);
   expect([0, 1].map((user) => textOf(restore(user)).toString())).toEqual([
