@@ -6,7 +6,7 @@ export const BASE = 1;
 export const ONE = 2;
 export const OTHER = 4;
 export const MERGED = 8;
-const ALL = BASE | ONE | OTHER | MERGED;
+export const ALL = BASE | ONE | OTHER | MERGED;
 
 /** Adjacent characters that the same readings show. */
 export interface Run {
