@@ -88,10 +88,10 @@ it("[MOV1] a repeated copy keeps later work on both sides, and reaches the targe
     "3",
     "3",
   ]);
-  // The old cluster's deletions had not seen the edits made here.
+  // The old cluster's deletions had not seen the edits made here, and three writers' digits are now one number.
   await expect
     .poll(async () => (await fresh.conflicts()).map(({ name }) => name))
-    .toEqual(["deleted there", "recreated there"]);
+    .toEqual(["deleted there", "edited", "edited", "edited", "recreated there"]);
   // Their marks follow in the background, and move the cursor too.
   await settle(fresh, follower);
   const cursor = fresh.cursor();
