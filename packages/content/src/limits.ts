@@ -48,6 +48,12 @@ export const CONFLICT_VALUE_CHARACTERS_MAX = 16 * 1024;
 /** The ranges of ids that a write keeps for late edits. Beyond that, a late edit that touches an older word is a conflict. */
 export const KEPT_RANGES_MAX = 1_024;
 
+/**
+ * The characters of one text that the search for joined words compares, from the untouched space before the edits of both
+ * sides to the one after them. Each takes microseconds. A passage that exceeds the remainder is skipped.
+ */
+export const COMPARED_CHARACTERS_MAX = 250_000;
+
 /** The words that the error of a refused write lists. Its message counts all of them. */
 export const DISPUTED_WORDS_MAX = 1_000;
 

@@ -86,6 +86,14 @@ export function overlaps(small: IdSet, large: IdSet): boolean {
   return false;
 }
 
+/** The number of ids from this one on that are all inside the set, or all outside it. */
+export function lengthToBoundary(set: IdSet, { client, clock }: Y.ID): number {
+  const ranges = set.clients.get(client) ?? [];
+  const next = ranges[countWhile(ranges.length, (at) => ranges[at]!.clock + ranges[at]!.len <= clock)];
+  if (next === undefined) return Infinity;
+  return (next.clock > clock ? next.clock : next.clock + next.len) - clock;
+}
+
 /** Splits the items at the boundaries of each set, until the transaction ends. */
 export function splitAt(transaction: Y.Transaction, ...sets: readonly IdSet[]): void {
   for (const set of sets) Y.iterateDeletedStructs(transaction, set, () => {});

@@ -31,11 +31,12 @@ const SIDES = [ONE, OTHER] as const;
 
 /**
  * `runs` is a whole text in order, including what is deleted. Pass anything else that takes a position as "\n". Pass
- * `writers` if a side may be restored, so that no writer's addition becomes a part of `merged`.
+ * `writers` if a side may be restored, so that no writer's addition becomes a part of `merged`. For `charactersMax`, see
+ * `MergedText.stretches`.
  */
-export function findJoins(runs: readonly Run[], writers?: LoneWriters): Join[] {
+export function findJoins(runs: readonly Run[], writers?: LoneWriters, charactersMax?: number): Join[] {
   const text = new MergedText(runs);
-  return [...text.stretches()].flatMap((stretch) => joinIn(text, stretch, writers) ?? []);
+  return [...text.stretches(charactersMax)].flatMap((stretch) => joinIn(text, stretch, writers) ?? []);
 }
 
 function joinIn(text: MergedText, stretch: Stretch, writers?: LoneWriters): Join | undefined {
@@ -103,12 +104,9 @@ function hasLostWords({ replacements }: SideEdits): boolean {
 
 /** By text, because an editor may rewrite characters of a word that its user has left alone. */
 function lostIn({ old, fresh }: Replacement): string[] {
-  const left = fresh.map(({ text }) => text);
+  const left = Map.groupBy(fresh, ({ text }) => text);
   const lost: string[] = [];
-  for (const { text } of old) {
-    if (left.includes(text)) left.splice(left.indexOf(text), 1);
-    else lost.push(text);
-  }
+  for (const { text } of old) if (left.get(text)?.pop() === undefined) lost.push(text);
   return lost;
 }
 
@@ -117,10 +115,14 @@ function haveRivals([one, other]: Both<SideEdits>, merged: readonly Reading[]): 
   const isInside = (inner: Replacement, outer: Replacement): boolean =>
     inner.fresh.length > 0 && startOf(outer.old) < startOf(inner.old) && endOf(inner.old) < endOf(outer.old);
   // A word that one side has written again stands beside the other side's replacement.
-  const contests = (own: Replacement, rival: Replacement): boolean =>
-    lostIn(own).some(
-      (word) => lostIn(rival).includes(word) || rival.fresh.some((kept) => kept.text === word && merged.includes(kept)),
-    );
+  const shown = new Set(merged);
+  const contests = (own: Replacement, rival: Replacement): boolean => {
+    const claimed = new Set([
+      ...lostIn(rival),
+      ...rival.fresh.filter((kept) => shown.has(kept)).map(({ text }) => text),
+    ]);
+    return lostIn(own).some((word) => claimed.has(word));
+  };
   return one.replacements.some((left) =>
     other.replacements.some((right) => {
       if (startOf(left.old) >= endOf(right.old) || startOf(right.old) >= endOf(left.old)) return false;
@@ -147,7 +149,8 @@ function withShifted(text: MergedText, join: Join, shifted: readonly Reading[]):
 
 /** `word` is where the additions of both sides touch. */
 function seamIn(text: MergedText, stretch: Stretch, word: Reading, added: Both<readonly Reading[]>): Join | undefined {
-  const [one, other] = added.map((words) => words.find(({ offsets }) => word.offsets.includes(offsets[0]!)));
+  const inWord = new Set(word.offsets);
+  const [one, other] = added.map((words) => words.find(({ offsets }) => inWord.has(offsets[0]!)));
   if (one === undefined || other === undefined) return undefined;
   if (one.text !== other.text && !(isNumber(one.text) && isNumber(other.text))) return undefined;
   const join = joinOf(text, stretch, word.offsets);

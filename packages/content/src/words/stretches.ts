@@ -54,8 +54,12 @@ export class MergedText {
     return { text: shown.map((offset) => this.#text[offset]).join(""), offsets: shown };
   }
 
-  /** Only text near the edits of both sides is cut into words, so a long text costs little. */
-  *stretches(): Generator<Stretch> {
+  /**
+   * Only passages with edits of both sides are cut into words, so a long text costs little. A passage is skipped if it
+   * would bring their total beyond `charactersMax`.
+   */
+  *stretches(charactersMax: number = Infinity): Generator<Stretch> {
+    let remaining = charactersMax;
     const isSpace = (offset: number): boolean => this.#views[offset] === ALL && SPACE.test(this.#text[offset]!);
     for (let next = 0; next < this.#text.length; next++) {
       if (!this.#isChangedBy(ONE, next)) continue;
@@ -63,8 +67,11 @@ export class MergedText {
       while (start > 0 && !isSpace(start - 1)) start--;
       const offsets: number[] = [];
       for (next = start; next < this.#text.length && !isSpace(next); next++)
-        if (this.#views[next] !== 0) offsets.push(next);
-      if (this.#isChangedByBoth(offsets)) yield* this.#stretchesIn(offsets);
+        if (this.#views[next] !== 0 && offsets.length <= remaining) offsets.push(next);
+      const length = offsets.at(-1)! + 1 - offsets[0]!;
+      if (length > remaining || !this.#isChangedByBoth(offsets)) continue;
+      remaining -= length;
+      yield* this.#stretchesIn(offsets);
     }
   }
 

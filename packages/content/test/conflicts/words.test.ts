@@ -4,10 +4,12 @@ import { seeds } from "@yarrow/testing/rounds";
 import { createHeadlessEditor } from "@lexical/headless";
 import { createBinding, syncLexicalUpdateToYjs, syncYjsChangesToLexical } from "@lexical/yjs";
 import { $createParagraphNode, $createTextNode, $getRoot } from "lexical";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
 import { Replay, chooseWord, decodeFinding, difference, encodeFinding, idSetOf } from "../../src/conflicts.ts";
 import { joinFinding, openWords, showWord, withAuthors } from "../../src/conflicts.ts";
+import { Divergence } from "../../src/conflicts/words/divergence.ts";
+import { COMPARED_CHARACTERS_MAX } from "../../src/limits.ts";
 import { docOf, edited } from "./sites.ts";
 
 const row = (update, principal, unseen?) => ({
@@ -70,6 +72,29 @@ const correct =
       .entries())
       text.insert(at + offset, character);
   };
+
+it("skips the passages that exceed the limit of a text, and compares the others", () => {
+  // Both sides together fill two thirds of the limit at each place.
+  const paste = (digit) => (doc) => {
+    for (const at of [6, 3]) textOf(doc).insert(at, digit.repeat(COMPARED_CHARACTERS_MAX / 3));
+    correct("10 mg", `${digit}5 mg`)(doc);
+  };
+  const { open } = merge(plain("a: 0,  b: give 10 mg"), [paste("7"), paste("8")]);
+  const lengths = wordsOf(open()).map(({ length }) => length);
+  expect(lengths.toSorted((a, b) => a - b)).toEqual([2, 2, 83_334, 83_334]);
+});
+
+it("does not examine each character of a long deletion", () => {
+  const lookUps = vi.spyOn(Divergence.prototype, "viewsOf");
+  onTestFinished(() => lookUps.mockRestore());
+  const remove = (doc) => {
+    textOf(doc).delete(0, 100_000);
+    correct("10", "15")(doc);
+  };
+  const { open } = merge(plain(`${"x".repeat(100_000)} Give 10 mg.`), [remove, correct("10", "20")]);
+  expect(wordsOf(open()).toSorted()).toEqual(["15", "20"]);
+  expect(lookUps.mock.calls.length).toBeLessThan(100);
+});
 
 it.each([
   ["Give 10 mg.", "Give 15 mg.", "Give 20 mg."],
