@@ -73,16 +73,15 @@ it("[HIS19] [RULE2] a refused paste that is undone is not stored, and can be red
   expect(await hasStored(PASSWORD.slice(3))).toBe(false);
 });
 
-it("[HIS19] an undone paste is not stored if a collection sends the document's offline edits", async () => {
+it("[HIS19] an undone paste is not stored if it was typed offline into a collection's record", async () => {
   const { peer, hasStored } = await startWithPage({ authorize });
   await peer.rename("a", "pumps/1");
-  const { client, pumps, reconnect } = await goOffline(peer);
+  const { client, reconnect } = await goOffline(peer);
   const page = client.open("pumps/1");
   await until(() => page.state.loaded);
   typeAndUndoPaste(page.doc);
-  await until(() => !pumps.state.saved);
-  page.end();
   await reconnect();
+  await page.saved();
   expect(await storedText(peer, "pumps/1")).toBe("Agenda!");
   expect(await hasStored(PASSWORD)).toBe(false);
 });

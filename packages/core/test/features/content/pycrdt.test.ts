@@ -22,7 +22,7 @@ const WRITERS = {
     await peer.write("a", "hello world", { ...TEXT, base: (await peer.read("a", TEXT)).base });
   },
   async "one of many writes"(peer) {
-    for (const content of [..."123456", "hello world"]) await peer.write("a", content, TEXT);
+    for (const content of [..."123456", "hello world"]) await peer.write("a", content, { ...TEXT, overwrite: true });
   },
   async "a seed"(peer) {
     const doc = new Y.Doc();
@@ -41,7 +41,7 @@ const WRITERS = {
   async "a restore"(peer) {
     await peer.write("a", "hello world", TEXT);
     const { id } = await peer.saveVersion("a", { label: "start" });
-    await peer.write("a", "?", TEXT);
+    await peer.write("a", "?", { ...TEXT, overwrite: true });
     await peer.restoreVersion("a", id);
   },
 };
