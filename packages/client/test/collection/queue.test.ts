@@ -58,6 +58,87 @@ it.each([false, true])(
   },
 );
 
+/** Two offline tabs, between which no message passes. Both show the patches that the first has made `before`. */
+async function openSilentTabs(before: object[] = []) {
+  const { peer, offline } = await startSite();
+  const tabs = [await openOffline(peer, { offline }), await openOffline(peer, { offline })];
+  for (const patch of before) await tabs[0].pumps.patch(NAME, patch);
+  await expect.poll(() => shown(tabs[1].pumps)).toEqual(shown(tabs[0].pumps));
+  const messages = vi.spyOn(BroadcastChannel.prototype, "postMessage").mockImplementation(() => {});
+  onTestFinished(() => messages.mockRestore());
+  async function reconnect() {
+    await untilFolded(offline);
+    messages.mockRestore();
+    for (const { client } of tabs) await engineOf(client).queue.flush();
+    await Promise.all(tabs.map((tab) => tab.reconnect()));
+  }
+  return { peer, offline, first: tabs[0].pumps, second: tabs[1].pumps, reconnect };
+}
+
+it.each([
+  { earlier: { note: "new" }, later: [{ note: "old" }], result: {} },
+  { earlier: { note: "new" }, later: [{ note: "old", hours: 1 }], result: { hours: 1 } },
+  { earlier: { note: "new" }, later: [{ note: "other" }, { note: "old" }], result: {} },
+  { earlier: { hours: 1 }, later: [{ hours: null }], result: {} },
+  { earlier: { motor: { watts: 6, volts: 1 } }, later: [PUMP], result: { motor: { watts: 5, volts: 1 } } },
+  { before: [{ note: "new" }], earlier: { note: "old" }, later: [{ note: "new" }], result: { note: "new" } },
+  {
+    before: [{ note: "new", hours: 1 }],
+    earlier: { note: "old" },
+    later: [{ note: "new" }],
+    result: { note: "new", hours: 1 },
+  },
+])("[COL375] a later patch also wins with a value that its tab still shows (%j)", async (given) => {
+  const { peer, first, second, reconnect } = await openSilentTabs(given.before);
+  await first.patch(NAME, given.earlier);
+  for (const patch of given.later) await second.patch(NAME, patch);
+  await reconnect();
+  expect(await stored(peer, NAME)).toEqual({ ...PUMP, ...given.result });
+});
+
+it("[COL375] such a patch also wins over a write that is on its way", async () => {
+  const { peer, offline } = await startSite();
+  const [first, second] = [await loadPumps([peer], { offline }), await loadPumps([peer], { offline })];
+  using _messages = vi.spyOn(BroadcastChannel.prototype, "postMessage").mockImplementation(() => {});
+  const patched = Promise.withResolvers<void>();
+  let isSent = false;
+  intercept(async (_url, body, send) => {
+    if (!body.includes('"update"')) return send();
+    isSent = true;
+    await patched.promise;
+    return send();
+  });
+  await first.pumps.patch(NAME, { note: "new" });
+  await until(() => isSent);
+  await second.pumps.patch(NAME, { note: "old" });
+  await untilFolded(offline);
+  patched.resolve();
+  await Promise.all([first.pumps.saved(), second.pumps.saved()]);
+  expect(await stored(peer, NAME)).toEqual(PUMP);
+});
+
+it("[COL375] such a patch does not write the fields that neither tab has changed", async () => {
+  const { peer, first, second, reconnect } = await openSilentTabs();
+  await put(peer, NAME, { motor: { watts: 9 } });
+  await first.patch(NAME, { ...PUMP, note: "new" });
+  await second.patch(NAME, PUMP);
+  await reconnect();
+  expect([await stored(peer, NAME), await hiddenValues(peer)]).toEqual([{ ...PUMP, motor: { watts: 9 } }, ["new"]]);
+});
+
+it("[COL375] a patch that changes nothing in the store's order leaves nothing to send", async () => {
+  const { offline, first, second } = await openSilentTabs();
+  await second.patch(NAME, PUMP);
+  expect(second.state.saved).toBe(true);
+  await untilFolded(offline);
+  expect(await inQueue(offline, (entries) => entries.get(NAME))).toBeUndefined();
+  await first.patch(NAME, { hours: 1 });
+  await second.patch(NAME, PUMP);
+  await untilFolded(offline);
+  const { calls } = (await inQueue(offline, (entries) => entries.get(NAME))).pending;
+  expect(calls.map(({ patch }) => patch)).toEqual([{ hours: 1 }]);
+});
+
 it("[COL376] a call is stored before it is folded, and the next page applies it once", async () => {
   const { peer, offline } = await startSite();
   const { client, pumps } = await openOffline(peer, { offline });

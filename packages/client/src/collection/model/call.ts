@@ -1,4 +1,5 @@
 /** A call is a patch or a deletion, as the user has made it. It stays JSON until it is sent. */
+import { isSameJson } from "../json.ts";
 import type { JsonObject } from "../json.ts";
 import { composed, patched, reverted } from "./net-patch.ts";
 import type { Source } from "./row.ts";
@@ -25,7 +26,7 @@ export interface Call {
   /** What the user saw in the fields that it changes. Any other value that it replaces becomes a conflict. */
   readonly shown: object;
   /**
-   * - `forced`: the base may be stale, so fields that look unchanged are written too.
+   * - `forced`: the base or `shown` may be stale, so fields that look unchanged are written too.
    * - `blind`: it has no base, and applies to the record that a peer has.
    * - `overwrite`: the same, but it lists no conflicts if that peer answers promptly after `madeAt`.
    */
@@ -72,6 +73,11 @@ export function beforePatches(value: object, patches: readonly Call[]): JsonObje
 /** Whether it changes only what differs from `shown`, so that a later patch can take it back. */
 export function isPlain({ patch, mode, made }: Call): boolean {
   return !!patch && !mode && !made;
+}
+
+/** Whether it leaves every field as the user saw it. */
+export function changesNothing(call: Call): boolean {
+  return isPlain(call) && isSameJson(call.shown, patched(call.shown, call.patch!));
 }
 
 /** One call with the effect of both, so that typing does not fill the store. Undefined if they must stay apart. */
