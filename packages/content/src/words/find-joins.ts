@@ -2,8 +2,8 @@
  * The rule for all text: after a merge, a word that both sides have changed must be the word of one of them. Otherwise it
  * is a join. Two additions that merely touch are none, unless they join two numbers or repeat each other.
  */
-import { between, editsOf, endOf, startOf } from "./side-edits.ts";
-import type { Replacement, SideEdits } from "./side-edits.ts";
+import { between, editsOf, endOf, spreadOf, startOf } from "./side-edits.ts";
+import type { Replacement, SideEdits, Spread } from "./side-edits.ts";
 import { isNumber } from "./split-words.ts";
 import { BASE, MERGED, MergedText, ONE, OTHER } from "./stretches.ts";
 import type { Reading, Run, Stretch } from "./stretches.ts";
@@ -19,12 +19,18 @@ export interface Join {
   readonly at: number;
   /** Set if two longer additions meet in this word. Both must stay, so a choice only puts a space before this offset. */
   readonly seam?: number;
+  /** How many characters at the start and at the end of each side are another user's additions. */
+  readonly borrowed?: Both<readonly [start: number, end: number]>;
 }
 
 /** For each writer, one run for each of these offsets, in which both sides have made only that writer's edits. */
 export type LoneWriters = (offsets: readonly number[]) => Iterable<readonly Run[]>;
 
-type Additions = Pick<SideEdits, "added" | "shifted">;
+interface Additions extends Pick<SideEdits, "added" | "shifted"> {
+  /** Like `shifted`, but they follow the disputed word. */
+  readonly trailing: readonly Reading[];
+}
+
 type Both<T> = readonly [one: T, other: T];
 
 const SIDES = [ONE, OTHER] as const;
@@ -64,7 +70,7 @@ function joinIn(text: MergedText, stretch: Stretch, writers?: LoneWriters): Join
   if (unwritten.some(changesOldWord) || haveRivals(edits, merged)) {
     const additions = writers === undefined ? additionsOf(edits) : loneAdditionsOf(stretch, writers);
     const disputed = stretch.offsets.filter((offset) => !additions.added.has(offset));
-    return withShifted(text, joinOf(text, stretch, disputed), additions.shifted);
+    return withShifted(text, joinOf(text, stretch, disputed), additions);
   }
   const [ones, others] = [edits[0].addedWords, edits[1].addedWords];
   return unwritten.map((word) => seamIn(text, stretch, word, [ones, others])).find((join) => join !== undefined);
@@ -76,17 +82,34 @@ function loneAdditionsOf(whole: Stretch, writers: LoneWriters): Additions {
   const offsets = between(whole.offsets[0]!, whole.offsets.at(-1)! + 1);
   const all = [...writers(offsets)].map((runs) => {
     const alone = new MergedText(runs);
-    return additionsOf([...alone.stretches()].map((stretch) => editsOf(alone, stretch, ONE)));
+    const edits = [...alone.stretches()].map((stretch) => editsOf(alone, stretch, ONE));
+    const spreads = edits.flatMap(({ replacements }) => replacements.flatMap((one) => spreadOf(alone, ONE, one) ?? []));
+    return withSpreads(additionsOf(edits), spreads);
   });
   const inText = (own: Iterable<number>): number[] => [...own].map((at) => offsets[at]!);
+  const readingInText = (own: Reading): Reading => ({ text: own.text, offsets: inText(own.offsets) });
   return {
     added: new Set(all.flatMap(({ added }) => inText(added))),
-    shifted: all.flatMap(({ shifted }) => shifted.map((one) => ({ text: one.text, offsets: inText(one.offsets) }))),
+    shifted: all.flatMap(({ shifted }) => shifted.map(readingInText)),
+    trailing: all.flatMap(({ trailing }) => trailing.map(readingInText)),
   };
 }
 
 function additionsOf(edits: readonly SideEdits[]): Additions {
-  return { added: new Set(edits.flatMap(({ added }) => [...added])), shifted: edits.flatMap(({ shifted }) => shifted) };
+  return {
+    added: new Set(edits.flatMap(({ added }) => [...added])),
+    shifted: edits.flatMap(({ shifted }) => shifted),
+    trailing: [],
+  };
+}
+
+function withSpreads({ added, shifted }: Additions, spreads: readonly Spread[]): Additions {
+  const inSpreads = new Set(spreads.flatMap(({ offsets }) => offsets));
+  return {
+    added: new Set([...added].filter((offset) => !inSpreads.has(offset))),
+    shifted: [...shifted, ...spreads.map(({ before }) => before)],
+    trailing: spreads.map(({ after }) => after),
+  };
 }
 
 function repeatEachOther(edits: Both<SideEdits>): boolean {
@@ -137,14 +160,27 @@ function haveRivals([one, other]: Both<SideEdits>, merged: readonly Reading[]): 
 }
 
 /** A shifted addition shares characters with the disputed word, so it cannot stay. The other side includes it instead. */
-function withShifted(text: MergedText, join: Join, shifted: readonly Reading[]): Join {
-  const inOrder = shifted.toSorted((left, right) => startOf([left]) - startOf([right]));
-  const sideOf = (at: 0 | 1): Reading => {
+function withShifted(text: MergedText, join: Join, { shifted, trailing }: Additions): Join {
+  const sideOf = (at: 0 | 1): { reading: Reading; borrowed: readonly [number, number] } => {
     const isLacked = (offset: number): boolean => !text.shows(BASE, offset) && !text.shows(SIDES[at], offset);
-    const parts = [...inOrder.filter(({ offsets }) => offsets.some(isLacked)), join.sides[at]];
-    return { text: parts.map((part) => part.text).join(""), offsets: parts.flatMap(({ offsets }) => offsets) };
+    const lackedOf = (additions: readonly Reading[]): Reading =>
+      concatenated(
+        additions
+          .filter(({ offsets }) => offsets.some(isLacked))
+          .toSorted((left, right) => startOf([left]) - startOf([right])),
+      );
+    const [before, after] = [lackedOf(shifted), lackedOf(trailing)];
+    return {
+      reading: concatenated([before, join.sides[at], after]),
+      borrowed: [before.offsets.length, after.offsets.length],
+    };
   };
-  return { ...join, sides: [sideOf(0), sideOf(1)] };
+  const [one, other] = [sideOf(0), sideOf(1)];
+  return { ...join, sides: [one.reading, other.reading], borrowed: [one.borrowed, other.borrowed] };
+}
+
+function concatenated(parts: readonly Reading[]): Reading {
+  return { text: parts.map(({ text }) => text).join(""), offsets: parts.flatMap(({ offsets }) => offsets) };
 }
 
 /** `word` is where the additions of both sides touch. */

@@ -11,6 +11,8 @@ import type { MergedText, Reading, Stretch } from "./stretches.ts";
 export interface Replacement {
   readonly old: readonly Reading[];
   readonly fresh: readonly Reading[];
+  /** `fresh`, and the words that the side has added around it. */
+  readonly written: readonly Reading[];
   /**
    * The first words of `fresh`, if they are really an addition. Editors compare texts from the left, so they write "big "
    * before "box" as "ig b" after its "b".
@@ -27,6 +29,14 @@ export interface SideEdits {
   readonly shifted: readonly Reading[];
 }
 
+/** The words over which the characters of one old word are spread. */
+export interface Spread {
+  readonly offsets: readonly number[];
+  /** The additions on each side of the word that counts as the replacement, with their separators. */
+  readonly before: Reading;
+  readonly after: Reading;
+}
+
 const SENTENCE_END = /[\n。！？]|[.!?]\S*\s/u;
 /** A skin tone, a joiner or a combining mark changes the character before it, and cannot stand alone. */
 const EXTENDS_CHARACTER = /^(?:\p{Emoji_Modifier}|\u200D|\p{M})/u;
@@ -41,7 +51,7 @@ export function editsOf(text: MergedText, stretch: Stretch, side: number): SideE
     const fresh = replacing(text, side, old, news[at]!);
     const isShifted =
       old.length === 1 && fresh.length > 1 && fresh.at(-1)!.text.startsWith(text.read(BASE, fresh[0]!.offsets).text);
-    return { old, fresh, shifted: isShifted ? fresh.slice(0, -1) : [] };
+    return { old, fresh, written: news[at]!, shifted: isShifted ? fresh.slice(0, -1) : [] };
   });
   const replaced = new Set(replacements.flatMap(({ fresh }) => fresh));
   const inserted = stretch.offsets.filter((offset) => text.shows(side, offset) && !text.shows(BASE, offset));
@@ -56,6 +66,26 @@ export function editsOf(text: MergedText, stretch: Stretch, side: number): SideE
     shifted: replacements
       .filter(({ shifted }) => shifted.length > 0)
       .map(({ fresh }) => text.read(side, between(startOf(fresh), startOf(fresh.slice(-1))))),
+  };
+}
+
+/**
+ * A minimal diff keeps letters of an old word wherever they happen to fit, such as the "n" of "Monday" in "Friday and
+ * Sunday". They then do not show which word replaces it, so that is the first one that is like it, or else the first.
+ */
+export function spreadOf(text: MergedText, side: number, replacement: Replacement): Spread | undefined {
+  const { old, fresh, written, shifted } = replacement;
+  if (old.length > 1 || fresh.length < 2 || shifted.length > 0) return undefined;
+  const word = written.find(likenessTo(old)) ?? written[0]!;
+  // A side that only divides a word, as from "10mg" to "15 mg", has added none.
+  const hasNewCharacter = ({ offsets }: Reading): boolean => offsets.some((offset) => !text.shows(BASE, offset));
+  if (!fresh.some((other) => other !== word && hasNewCharacter(other))) return undefined;
+  const start = Math.min(startOf(fresh), startOf([word]));
+  const end = Math.max(endOf(fresh), endOf([word]));
+  return {
+    offsets: between(start, end),
+    before: text.read(side, between(start, startOf([word]))),
+    after: text.read(side, between(endOf([word]), end)),
   };
 }
 
@@ -85,15 +115,19 @@ function splitAt(words: readonly Reading[], kept: ReadonlySet<Reading>): Reading
 function replacing(text: MergedText, side: number, old: readonly Reading[], fresh: readonly Reading[]): Reading[] {
   const units = old.length === 1 ? fresh.map((word) => [word]) : sentencesOf(text, side, fresh);
   const count = sentencesOf(text, BASE, old).length;
-  const oldTexts = new Set(old.map((word) => word.text));
-  const hasNumber = old.some((word) => isNumber(word.text));
-  const isAlike = (word: Reading): boolean => oldTexts.has(word.text) || (hasNumber && isNumber(word.text));
+  const isAlike = likenessTo(old);
   const hasOldCharacter = (unit: readonly Reading[]): boolean =>
     unit.some(({ offsets }) => offsets.some((offset) => text.shows(BASE, offset)));
   const scores = units.map((unit) => (hasOldCharacter(unit) ? Infinity : unit.filter(isAlike).length));
   const best = scores.indexOf(scores.reduce((most, score) => Math.max(most, score), 0));
   const start = Math.max(0, Math.min(best, units.length - count));
   return units.slice(start, Math.max(start + count, units.findLastIndex(hasOldCharacter) + 1)).flat();
+}
+
+function likenessTo(old: readonly Reading[]): (word: Reading) => boolean {
+  const oldTexts = new Set(old.map((word) => word.text));
+  const hasNumber = old.some((word) => isNumber(word.text));
+  return (word) => oldTexts.has(word.text) || (hasNumber && isNumber(word.text));
 }
 
 function sentencesOf(text: MergedText, view: number, words: readonly Reading[]): Reading[][] {

@@ -9,6 +9,7 @@ import * as Y from "yjs";
 import { Replay, chooseWord, decodeFinding, difference, encodeFinding, idSetOf } from "../../src/conflicts.ts";
 import { joinFinding, openWords, showWord, withAuthors } from "../../src/conflicts.ts";
 import { Divergence } from "../../src/conflicts/words/divergence.ts";
+import { editText } from "../../src/diff/edit-text.ts";
 import { COMPARED_CHARACTERS_MAX } from "../../src/limits.ts";
 import { docOf, edited } from "./sites.ts";
 
@@ -148,6 +149,27 @@ it.each([
     texts.map((text) => correct("dose 10", text)),
   );
   expect(open().map((_, user) => textOf(restore(user)).toString())).toEqual(restored);
+});
+
+it.each([
+  ["Monday", "Friday and Sunday morning", "Tuesday", "Tuesday and Sunday morning"],
+  ["Hauptstraße", "Strasse zusatz nachtrag", "Sträßchen", "Sträßchen zusatz nachtrag"],
+  ["10", "15 daily with water", "20", "20 daily with water"],
+  ["10", "about 15 or 30 daily", "20", "about 20 or 30 daily"],
+  ["10mg", "15 mg", "20mg", "20mg"],
+])("[CNF382] if a write's diff spreads %s over %s, restoring %s gives %s", (old, written, typed, restored) => {
+  for (const page of [(words) => words, (words) => `Note: ${words} is set.`]) {
+    const edits = [(doc) => editText(textOf(doc), page(written)), correct(old, typed)];
+    const texts = [page(written), page(restored)];
+    expect(restoredTexts(merge(plain(page(old)), edits))).toEqual(texts);
+    expect(restoredTexts(merge(plain(page(old)), edits.toReversed()))).toEqual(texts.toReversed());
+  }
+});
+
+it("[CNF382] [CNF384] a write that spreads a word keeps its additions if it meets the join of two other sides", () => {
+  const write = (doc) => editText(textOf(doc), "capsule and later");
+  const merged = merge(plain("tablet"), [correct("tablet", "tablets"), correct("tablet", "drops"), write]);
+  expect(restoredTexts(merged).toSorted()).toEqual(["capsule and later", "drops and later", "tablets and later"]);
 });
 
 const ORDER = "Give 10 mg daily now.";

@@ -49,8 +49,9 @@ export class EarlierJoins {
 
   /** The findings of the largest join that a side shows as its merge has left it. */
   #joinIn(side: StoredSide, later: readonly string[]): JoinFinding[] {
-    const ids = sideIds(side);
-    const inside = side.runs
+    const runs = side.runs.filter(({ isBorrowed }) => !isBorrowed);
+    const ids = sideIds({ ...side, runs });
+    const inside = runs
       .flatMap(({ id: [client, clock], text }) =>
         between(clock, clock + text.length).flatMap((at) => this.#byStart.get(`${client},${at}`) ?? []),
       )
@@ -73,9 +74,9 @@ function replaceIn(outer: StoredSide, merged: IdSet, inner: StoredSide): StoredS
   const characters = outer.runs.flatMap((run) =>
     run.text.split("").map((text, at): SideRun => ({ ...run, id: [run.id[0], run.id[1] + at], text })),
   );
-  const isMerged = ({ id }: SideRun): boolean => Y.isDeleted(merged, Y.createID(...id));
+  const isMerged = ({ id, isBorrowed }: SideRun): boolean => !isBorrowed && Y.isDeleted(merged, Y.createID(...id));
   const replaced = union(merged, sideIds(inner));
-  const isKept = ({ id }: SideRun): boolean => !Y.isDeleted(replaced, Y.createID(...id));
+  const isKept = ({ id, isBorrowed }: SideRun): boolean => isBorrowed || !Y.isDeleted(replaced, Y.createID(...id));
   const at = characters.findIndex(isMerged);
   const runs = [...characters.slice(0, at).filter(isKept), ...inner.runs, ...characters.slice(at).filter(isKept)];
   return { ...inner, runs, isPartial: outer.isPartial || inner.isPartial };

@@ -46,4 +46,6 @@ export interface SideRun {
   readonly formats: Formats;
   /** The user who wrote these characters, if the log names one. */
   readonly user: string | null;
+  /** Set if it is another user's addition, which shares characters with the word and must be written again. */
+  readonly isBorrowed?: true;
 }
