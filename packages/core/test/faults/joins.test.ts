@@ -89,3 +89,27 @@ it.for(SEEDS.flatMap((seed) => SCENES.map((scene) => ({ ...scene, seed }))))(
     expect(ledger.contested.filter(({ wasListed }) => wasListed).length).toBeGreaterThan(PAGES / 8);
   },
 );
+
+it("[FLT1] [CNF34] [CNF400] a promoted follower lists the words of two writers that have met only there", async () => {
+  const run = new Run(1);
+  const { sites, ledger } = run;
+  const [follower, here, there] = sites.all;
+  const words = ["give", "10", "daily"];
+  const wanted = ["15", "20"].map((dose) => words.with(1, dose));
+  const page = { name: "dose", options: { format: "text", root: "text" }, words, wanted, written: [], isDone: true };
+  const steps = async () => {
+    ledger.contested.push(page);
+    await create(here.peer, page);
+    await follower.peer.setRole("follower");
+    await sites.settle();
+    await sites.cut(there);
+    for (const [side, { peer }] of [here, there].entries()) await makeChange(page, side, WAYS.editor(peer, page));
+    const hasShown = (word) => async () => (await follower.peer.read(page.name, page.options)).content.includes(word);
+    await waitUntil("the follower has one side", hasShown("15"));
+    await sites.cut(here);
+    await sites.connect(there);
+    await waitUntil("the follower has both sides", hasShown("25"));
+  };
+  await expect(run.verify(steps, "vitest run packages/core/test/faults/joins.test.ts")).resolves.toBeUndefined();
+  expect(page.wasListed).toBe(true);
+});

@@ -106,6 +106,14 @@ export function receiptFor(entry: Entry, theirs: DocumentSummary): DocumentDiffe
   return { name, incarnation, fence: [], update, summary: summarise(entry) };
 }
 
+/**
+ * For a link that brings us nothing, and so is not asked for what we lack. Content still comes with its summary, from
+ * which a follower logs what we lacked. It needs that to find joined words after a promotion.
+ */
+export function oneWay(difference: DocumentDifference): DocumentDifference {
+  return difference.update.length > 0 ? difference : { ...difference, summary: undefined };
+}
+
 /** True when the other side holds something that we do not. */
 function lacks(entry: Entry, theirs: DocumentSummary): boolean {
   if (theirs.incarnation !== entry.incarnation) return theirs.incarnation > entry.incarnation;

@@ -14,7 +14,7 @@ import type { Encoder } from "../catalog/encoder.ts";
 import type { ReplicaConfig } from "../config.ts";
 import type { Link } from "../links/link.ts";
 import type { Isolation } from "../quarantine/isolation.ts";
-import { differenceFor, isNothing, summariseFor, summaryBytes } from "./difference.ts";
+import { differenceFor, isNothing, oneWay, summariseFor, summaryBytes } from "./difference.ts";
 
 /** A larger difference is left to the round, which would otherwise send it a second time. */
 const EXPRESS_DIFFERENCE_BYTES_MAX = 16 * 1024;
@@ -103,7 +103,8 @@ export class ExpressRepair {
             if (large.size >= EXPRESS_DOCUMENTS_MAX) large.clear();
             return void large.set(name, now + config.roundTimeoutMs);
           }
-          const documents = [reply && link.feedsUs ? difference : { ...difference, summary: undefined }];
+          const answer = link.feedsUs ? difference : oneWay(difference);
+          const documents = [reply ? answer : { ...difference, summary: undefined }];
           link.answer({ type: "documents", round: EXPRESS_ROUND, reply, documents, omitted: [] }, { name });
         }),
       );

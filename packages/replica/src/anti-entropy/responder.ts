@@ -43,7 +43,7 @@ import type { DocumentRow, Store } from "../store.ts";
 import type { Surplus } from "./surplus.ts";
 import type { BatchOptions } from "./batch.ts";
 import { Batch } from "./batch.ts";
-import { announcementOf, differenceBytes, differenceFor, nothingOf, receiptFor } from "./difference.ts";
+import { announcementOf, differenceBytes, differenceFor, nothingOf, oneWay, receiptFor } from "./difference.ts";
 import type { Resumption } from "./resumption.ts";
 
 /**
@@ -236,7 +236,7 @@ export class Responder {
   #oneWay(link: Link, round: number, differences: readonly DocumentDifference[]): DocumentDifference[] {
     const ahead = differences.filter(({ summary }) => summary !== undefined);
     if (link.own.role === "writer") this.#surplus.found(link, round, ahead.map(nameOf));
-    return differences.map((difference) => ({ ...difference, summary: undefined }));
+    return differences.map(oneWay);
   }
 
   /** Sends a difference in parts, and returns what is left of it. Undefined if a part is still too large. */

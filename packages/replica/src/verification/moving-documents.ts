@@ -32,6 +32,8 @@ export class MovingDocuments {
   /** At most one batch. A request is repeated with the same state, so that the other side can catch up with it. */
   readonly #noted = new Map<string, Noted>();
   readonly #exchanged = new Set<string>();
+  /** Whether the other side can ever get the noted state from this peer. */
+  #takesOurs = true;
 
   /** `id` is unique in the process. */
   constructor(parts: MovingDocumentsParts, id: number, now: number) {
@@ -52,6 +54,7 @@ export class MovingDocuments {
       if (this.#hasFollowerCaughtUp(link)) for (const name of names) this.#exchanged.add(name);
       return;
     }
+    this.#takesOurs = link.takesOurs;
     const wanted = new Set(names);
     for (const name of this.#noted.keys()) if (!wanted.has(name)) this.#noted.delete(name);
     let bytes = [...this.#noted.values()].reduce((total, { summary }) => total + summaryBytes(summary), 0);
@@ -91,7 +94,7 @@ export class MovingDocuments {
     const entry = catalog.entry(name, now);
     const weHaveTheirs =
       entry.incarnation === incarnation ? entry.lattice.covers(news) : entry.incarnation > incarnation;
-    return weHaveTheirs && holdsNoted(noted, difference, news);
+    return weHaveTheirs && (!this.#takesOurs || holdsNoted(noted, difference, news));
   }
 
   #hasFollowerCaughtUp({ lag, rttMs = 0 }: Link): boolean {
