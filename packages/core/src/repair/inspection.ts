@@ -10,7 +10,7 @@ import { Connection } from "../store/connections/connection.ts";
 import { mayRepairItself, readRepairRequest, wasUsed } from "../store/damage/damage-mark.ts";
 import { DATABASE_FILE } from "../store/database-file.ts";
 import { BOOT_KEY, DURABILITY_KEY, keysDecidedBy, readMetaCopy, SELECT_COPIED } from "../store/damage/meta-copy.ts";
-import { migrate } from "../store/migrations.ts";
+import { hasNewestTables, migrate } from "../store/migrations.ts";
 import type { Inspection } from "../store/open-store.ts";
 import { openWithReservedSpace } from "../store/disk-space/reserved-space.ts";
 import { mayBeDamage, translateError } from "../store/connections/sqlite-error.ts";
@@ -113,7 +113,7 @@ function checkDatabase({ folder, file }: Inspected): void {
     if (!wasUsed(folder)) return;
     checkMeta(database, folder);
     // This refuses the file of a later release, whose tables may differ.
-    migrate(database, folder);
+    if (!hasNewestTables(database)) migrate(database, folder);
     // A store prepares its statements, which checks the schema's text, and verifies the peer's id.
     const connection = new Connection(database, folder, { reportsDamage: false });
     void new SqliteStore({ folder, connection, lock: { release: () => {} }, now: Date.now });

@@ -48,6 +48,12 @@ export function tablesVersion(stored: number): number {
   return stored > ACCESS_CONTROLLED_OFFSET ? stored - ACCESS_CONTROLLED_OFFSET : stored;
 }
 
+/** Whether this release can read the database as it is, even through a connection that cannot migrate it. */
+export function hasNewestTables(database: Database.Database): boolean {
+  const version = tablesVersion(readVersion(database));
+  return version >= SCHEMA_SAME_TABLES && version <= SCHEMA_NEWEST;
+}
+
 /** Runs the outstanding migrations and returns the version reached. Errors: YARROW_STORE_NEWER. */
 export function migrate(
   database: Database.Database,
