@@ -18,6 +18,6 @@ test.each(["kept-folder-is-ready", "shared-name-starts-a-cluster"])(
   LONG,
   async (bug) => {
     const bugs = PLANTED_BUGS.filter(({ name }) => name === bug);
-    expect(await runPlanted({ bugs, seed: 12, seeds: 8, workers: 1 })).toMatchObject([{ caughtBy: "fillings" }]);
+    expect(await runPlanted({ bugs, seed: 12, seeds: 24, workers: 1 })).toMatchObject([{ caughtBy: "fillings" }]);
   },
 );

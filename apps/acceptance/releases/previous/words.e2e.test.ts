@@ -26,18 +26,19 @@ it("[CNF390] a peer of the previous release keeps the conflicts of a joined word
   await ward.start("current", "--no-discovery", "--peer", office.url);
   await put(office, "plan", "10");
   await apart(ward, () => Promise.all([put(office, "plan", "15"), put(ward, "plan", "20")]));
-  expect(await wordsAt(ward, "plan")).toEqual(["15", "20"]);
+  await expect.poll(() => wordsAt(ward, "plan")).toEqual(["15", "20"]);
 
   // It closes what it takes for outdated when it finds or settles a conflict of its own, and moves ledgers after a rename.
   await old.start("previous", "--no-discovery", "--peer", office.url);
   const patch = (site, room) => site.request("PATCH", "/documents/plan?root=data", { room });
   await apart(old, () => Promise.all([patch(old, 1), patch(office, 2)]));
+  await until(async () => (await listAt(old, "plan")).length > 0);
   const [own, ...others] = await listAt(old, "plan");
   expect([own.path, others]).toEqual([["room"], []]);
   await old.request("DELETE", `/conflicts/plan?conflict=${own.id}`);
   await old.yarrow("rename", "plan", "moved");
   await until(async () => (await listAt(ward, "moved")).length === 2);
-  expect(await wordsAt(ward, "moved")).toEqual(["15", "20"]);
+  await expect.poll(() => wordsAt(ward, "moved")).toEqual(["15", "20"]);
   const { id } = (await listAt(ward, "moved")).find(({ word }) => word.text === "20");
   await ward.request("POST", `/conflicts/moved?conflict=${id}`);
   expect(await ward.request("GET", "/documents/moved?format=markdown")).toContain("Give 20 mg.");
