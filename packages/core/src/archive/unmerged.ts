@@ -6,23 +6,22 @@
  * arrived together count as a race between connected editors, unless both of their peers were cut off then.
  */
 import type { Hidden, Row } from "@yarrow/content/conflicts";
-import { MERGED_LIMITS, mergeUpdates, scanUpdate } from "@yarrow/replica";
+import { MERGED_LIMITS, scanUpdate } from "@yarrow/replica";
 import { compareRows } from "./archive-row.ts";
 import type { ArchiveRow } from "./archive-row.ts";
 
-/** A document with more rows than this is searched without a replay here, so its old races are listed too. */
+/** A document with more rows than this is searched without a replay here. */
 const REPLAYED_BYTES_MAX = 8 * 1024 * 1024;
 
 /**
- * `merged` is the union of the rows. Returns undefined if the document needs no search. Otherwise returns its state.
- * If a cut-off peer has written to it, that state names as deleted what the races have hidden, so that the search passes
- * over it. Any other state stays as it is, because it must keep the fingerprint that it had in the cluster.
+ * `merged` is the union of the rows. The search also lists a document's old races. Naming their losers as deleted would
+ * prevent that, but the document would no longer have the fingerprint that it had in the cluster.
  */
-export async function stateToSearch(rows: readonly ArchiveRow[], merged: Uint8Array): Promise<Uint8Array | undefined> {
+export async function needsSearch(rows: readonly ArchiveRow[], merged: Uint8Array): Promise<boolean> {
   const { sections, deletes } = scanUpdate(merged, MERGED_LIMITS);
-  if (sections.length < 2 && deletes.length === 0) return undefined;
-  if (rows.reduce((bytes, { update }) => bytes + update.length, 0) > REPLAYED_BYTES_MAX) return merged;
-  const { ONLINE_MS, Replay, deletionOf, idSetOf } = await import("@yarrow/content/conflicts");
+  if (sections.length < 2 && deletes.length === 0) return false;
+  if (rows.reduce((bytes, { update }) => bytes + update.length, 0) > REPLAYED_BYTES_MAX) return true;
+  const { ONLINE_MS, Replay } = await import("@yarrow/content/conflicts");
   const sorted = rows.toSorted(compareRows);
   const apart = writtenApart(sorted, ONLINE_MS);
   const rowOf = (row: ArchiveRow): Row => ({
@@ -36,12 +35,9 @@ export async function stateToSearch(rows: readonly ArchiveRow[], merged: Uint8Ar
     hidden = new Replay([]).applyAll(sorted.map(rowOf));
   } catch {
     // Yjs throws errors of any kind for content that it cannot read. The document is still restored.
-    return undefined;
+    return false;
   }
-  const raced = hidden.filter(({ wasOnline }) => wasOnline);
-  if (raced.length === hidden.length) return undefined;
-  const hadOutage = rows.some(({ cutOffPeer }) => cutOffPeer !== undefined);
-  return raced.length > 0 && hadOutage ? mergeUpdates([merged, deletionOf(idSetOf(raced))]) : merged;
+  return hidden.some(({ wasOnline }) => !wasOnline);
 }
 
 /** The rows of a cut-off peer that follow one of another such peer within `ms`. `rows` are in the order of arrival. */

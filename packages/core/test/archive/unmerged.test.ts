@@ -6,7 +6,7 @@ import * as Y from "yjs";
 import { LONG } from "@yarrow/testing/rounds";
 import { createRow } from "../../src/archive/archive-row.ts";
 import { restoreArchive } from "../../src/archive/offline.ts";
-import { stateToSearch } from "../../src/archive/unmerged.ts";
+import { needsSearch } from "../../src/archive/unmerged.ts";
 import { cut, tab } from "../features/versions/helpers.ts";
 import { settle, startLine, startPeer, temporaryFolder, until } from "../peers.ts";
 
@@ -28,7 +28,7 @@ async function restore(url) {
 }
 
 it(
-  "[ARC380] a restore lists the value that two cut-off sites hide, and no race between connected editors",
+  "[ARC380] a restore lists the value that two cut-off sites hide, and no old race in other documents",
   LONG,
   async () => {
     const url = pathToFileURL(temporaryFolder()).href;
@@ -50,8 +50,10 @@ it(
     const peer = await restore(url);
     const { value } = await peer.record("patient");
     const conflicts = await peer.conflicts({});
-    expect(conflicts).toMatchObject([{ name: "patient", path: ["dose"] }]);
-    expect(new Set([value.dose, conflicts[0].value])).toEqual(new Set(["dose 0", "dose 1"]));
+    expect(conflicts.map(({ name, path }) => `${name} ${path}`).sort()).toEqual(["patient dose", "patient earlier"]);
+    expect(new Set([value.dose, conflicts.find(({ path }) => path[0] === "dose").value])).toEqual(
+      new Set(["dose 0", "dose 1"]),
+    );
   },
 );
 
@@ -71,5 +73,5 @@ it.each([
 ])("[ARC380] two values that have arrived %s need a search: %s", async (_, isSearched, changes) => {
   const rows = rowsOf(...changes);
   const merged = Y.mergeUpdates(rows.map(({ update }) => update));
-  expect(await stateToSearch(rows, merged)).toBe(isSearched ? merged : undefined);
+  expect(await needsSearch(rows, merged)).toBe(isSearched);
 });
