@@ -69,7 +69,7 @@ async function oneThenAll() {
   const options = { failoverWhenFull: true };
   const [rome, oslo] = [await startSite("rome", options), await startSite("oslo", options)];
   const bern = await startSite("bern", { ...options, role: "follower" });
-  const write = (site, text) => site.peer.write("note", text, { ...TEXT, root: "body" });
+  const write = (site, text) => site.peer.write("note", text, { ...TEXT, root: "body", overwrite: true });
   await write(oslo, "running");
   await until("all are equal", () => new Set(sites.map(({ peer }) => peer.status().root)).size === 1);
   const page = connect({ peers: sites.map(({ peer }) => peer.url), token: "ann" }).open("note");
