@@ -50,7 +50,7 @@ it(
     const peer = await restore(url);
     const { value } = await peer.record("patient");
     const conflicts = await peer.conflicts({});
-    expect(conflicts.map(({ name, path }) => `${name} ${path}`).sort()).toEqual(["patient dose", "patient earlier"]);
+    expect(conflicts.map(({ name, path }) => `${name} ${path[0]}`).sort()).toEqual(["patient dose", "patient earlier"]);
     expect(new Set([value.dose, conflicts.find(({ path }) => path[0] === "dose").value])).toEqual(
       new Set(["dose 0", "dose 1"]),
     );
