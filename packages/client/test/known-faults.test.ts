@@ -5,13 +5,22 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { MODELS, visit } from "@yarrow/core/test/features/conflicts/boards.ts";
-import { cut, heal, split } from "@yarrow/core/test/features/conflicts/outage.ts";
+import {
+  contentOf,
+  cut,
+  edit,
+  heal,
+  removeRoof,
+  roofAsHeading,
+  split,
+} from "@yarrow/core/test/features/conflicts/outage.ts";
 import { patch, startClinics } from "@yarrow/core/test/features/moves/clinics.ts";
 import { stored } from "./collection/collections.ts";
 import { FAULT_SCENES } from "./simulation/fault-scenes.ts";
 
 /** The faults without a scene in the simulation, each with the file and the title of its test. */
 const FAULT_TESTS = {
+  "A late removal in moved content": ["known-faults.test.ts", "† a removed block stays"],
   "One conflict that two disconnected sites restore": ["known-faults.test.ts", "† two sites restore one sale twice"],
   "A `YKeyValue` field that is set back after a revert": ["known-faults.test.ts", "† a restore skips a field"],
   "A [move between spaces](documents.md#late-changes)": [
@@ -29,6 +38,15 @@ it("[COL362] every known fault has a scene or a test, and every such scene or te
   expect(new Set(rows)).toEqual(new Set([...Object.keys(FAULT_SCENES), ...Object.keys(FAULT_TESTS)]));
   for (const [file, title] of Object.values(FAULT_TESTS))
     expect(read(file)).toMatch(new RegExp(`${title}.*",\\s+(LONG|async)`));
+});
+
+it("† a removed block stays if another site has restyled it", async () => {
+  const peers = await split();
+  await edit(peers[0], removeRoof, { principal: "ann" });
+  await edit(peers[1], roofAsHeading, { principal: "bob" });
+  await heal(peers);
+  expect(await contentOf(peers[0])).toContain("## The roof needs a repair.");
+  expect(await peers[0].conflicts({ name: "a" })).toEqual([]);
 });
 
 it("† two sites restore one sale twice", async () => {
