@@ -84,6 +84,15 @@ test("[OPS5] after the documented installation, npm ci starts no build", async (
   expect(await followGuide(page(commands, "0.16.0"))).toEqual([]);
 });
 
+test.each(["install.md", "tiptap.md", "shop.md"])(
+  "[OPS5] %s turns off only the script of our better-sqlite3",
+  (name) => {
+    const { dependencies } = JSON.parse(read("../../package.json"));
+    const denied = read(name).match(/allowScripts\S+=false/g);
+    expect(denied).toEqual([`allowScripts[better-sqlite3@${dependencies["better-sqlite3"]}]=false`]);
+  },
+);
+
 test("[OPS5] every guide is in the table that helps to choose", () => {
   const overview = read("README.md");
   for (const page of pages) expect(overview).toContain(`](${page})`);

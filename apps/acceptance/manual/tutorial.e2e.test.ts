@@ -66,11 +66,15 @@ async function startTutorial() {
   return { folder, shell, url, ann, ben, next, remaining };
 }
 
-async function logIn(user: Visitor, name: string, password: string) {
+async function submitLogin(user: Visitor, name: string, password: string) {
   await user.page.reload();
   await user.page.getByPlaceholder("Name").fill(name);
   await user.page.getByPlaceholder("Password").fill(password);
   await user.page.keyboard.press("Enter");
+}
+
+async function logIn(user: Visitor, name: string, password: string) {
+  await submitLogin(user, name, password);
   await soon(() => status(user)).toBe("Saved (connected)");
   expect(await user.page.locator("form").isVisible()).toBe(false);
 }
@@ -131,8 +135,19 @@ test("[WEB391] the tutorial's editor has login, cursors, failover and offline ed
   await next();
   await soon(shell.output).toContain(`Open ${url}`);
   expect((await fetch(`${url}/token`)).status).toBe(401);
-  for (const body of ["user=ann&password=banana", "user=nobody"])
-    expect((await fetch(`${url}/login`, { method: "POST", body: new URLSearchParams(body) })).status).toBe(401);
+  for (const form of ["user=ann&password=banana", "user=nobody"]) {
+    const { headers } = await fetch(`${url}/login`, {
+      method: "POST",
+      body: new URLSearchParams(form),
+      redirect: "manual",
+    });
+    expect({ location: headers.get("location"), cookies: headers.getSetCookie() }).toEqual({
+      location: "/#wrong",
+      cookies: [],
+    });
+  }
+  await submitLogin(ann, "ann", "banana");
+  await ann.page.getByText("Wrong name or password").waitFor();
   await Promise.all([logIn(ann, "ann", "apple"), logIn(ben, "ben", "banana")]);
   await soon(ann.text).toBe("one");
   await ann.append(" two");
@@ -198,4 +213,7 @@ test("[WEB391] the tutorial's editor has login, cursors, failover and offline ed
   await ann.page.context().clearCookies({ name: "session" });
   await ann.page.reload();
   await ann.page.getByPlaceholder("Password").waitFor();
+  const topOf = async (selector: string) => (await ann.page.locator(selector).boundingBox())!.y;
+  expect(await topOf("form")).toBeLessThan(await topOf("#editor"));
+  expect(await ann.page.getByText("Wrong name or password").isVisible()).toBe(false);
 });

@@ -53,8 +53,8 @@ export type YarrowErrorCode =
    */
   | "YARROW_DOCUMENT_DELETED"
   /**
-   * A conditional write (`If-Match` over HTTP, or the `expects` option) failed because the document has changed on this
-   * peer. Nothing was written. Read the document again and retry.
+   * The condition of a write (`expects`, `If-Match` or `If-None-Match`) does not hold on this peer: the document has
+   * changed, is missing, or already exists. Nothing was written. Read the document again before you retry.
    */
   | "YARROW_DOCUMENT_CHANGED"
   /**
