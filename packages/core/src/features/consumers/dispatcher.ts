@@ -506,6 +506,8 @@ export class Dispatcher {
         await unlessAborted(Promise.resolve(handler(event, { signal })), signal);
         if (event.type !== "document.updated") await this.#host.deletionHandled(event.name);
         this.#succeeded(row.key, id, beganMs);
+        // Settling reads the document, which may have been written while the handler ran.
+        await this.#host.synced();
       }
       this.#backlog.settle(queued, { id, sequence: row.lastSequence }, this.#now());
     } catch (error) {
