@@ -38,6 +38,7 @@ const PROGRAMS = [
       const offline = connect({ peers: [], offline: "ann", storage });
       const sales = require("@yarrow/core/client/collection").collection(offline, "sales/");
       await sales.patch("sales/1", { total: 1 });
+      while (sales.state.storage === "loading") await new Promise((resolve) => sales.subscribe(resolve));
       assert.equal(sales.state.storage, "ready");
       await offline.logout();`,
   ),
