@@ -275,6 +275,9 @@ importers:
       '@fontsource-variable/instrument-sans':
         specifier: 5.3.0
         version: 5.3.0
+      '@yarrow/content':
+        specifier: workspace:*
+        version: link:../../packages/content
       '@yarrow/ui':
         specifier: workspace:*
         version: link:../../packages/ui

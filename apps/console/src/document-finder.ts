@@ -19,7 +19,6 @@ const FIRST_PAGE = { after: "", skipped: "" };
 
 export class DocumentFinder {
   readonly #text = inputById("search-text");
-  readonly #mode = inputById("search-mode");
   readonly #deleted = inputById("search-deleted");
   readonly #fold = inputById("search-fold");
   readonly #task = new LatestTask((message) => this.#draw(message));
@@ -31,13 +30,11 @@ export class DocumentFinder {
   #dueMs = 0;
 
   constructor() {
-    byId("search").addEventListener("input", ({ target }) => {
-      // Deleted documents have no content, so they are found only by name.
-      if (target === this.#deleted) this.#mode.value = this.#deleted.checked ? "names" : "";
-      const [search, mode] = [this.#text.value, this.#mode.value];
-      const deleted = this.#deleted.checked && mode === "names" ? "true" : "";
+    byId("search").addEventListener("input", () => {
+      const search = this.#text.value;
+      const deleted = this.#deleted.checked ? "true" : "";
       const fold = this.#fold.checked ? "true" : "";
-      history.replaceState(null, "", changedHref({ search, mode, deleted, fold, ...FIRST_PAGE }));
+      history.replaceState(null, "", changedHref({ search, deleted, fold, ...FIRST_PAGE }));
       this.show(TYPING_DEBOUNCE_MS);
     });
     byId("search").addEventListener("submit", (event) => {
@@ -71,7 +68,6 @@ export class DocumentFinder {
     this.#listing = JSON.stringify(listing);
     this.#page = undefined;
     if (this.#text.value !== listing.search) this.#text.value = listing.search;
-    this.#mode.value = listing.mode;
     this.#deleted.checked = listing.deleted !== "";
     this.#fold.checked = listing.fold !== "";
     this.#fold.parentElement!.hidden = listing.sort === "";
@@ -112,8 +108,8 @@ export class DocumentFinder {
     render(byId("results-table"), ...(page === undefined ? [] : drawTable(page)));
     render(byId("results-message"), ...drawMessage(result, listing));
     render(byId("results-note"), page === undefined ? "" : describe(page, Number(listing.skipped) || 0));
-    this.#text.placeholder = placeholderOf(listing, page);
-    const isFirst = listing.after === "";
+    this.#text.placeholder = placeholderOf(page);
+    const isFirst = isFirstPage(listing);
     render(byId("page-previous"), isFirst || this.#previous.has(JSON.stringify(listing)) ? "Previous" : "First page");
     // A button with `disabled` would lose the keyboard focus on the last page.
     byId("page-previous").ariaDisabled = String(isFirst);
@@ -121,7 +117,15 @@ export class DocumentFinder {
   }
 }
 
-function describe({ kind, rows, next, total }: Page, skipped: number): string {
+function isFirstPage({ after, skipped }: Listing): boolean {
+  return after === "" && skipped === "";
+}
+
+function describe(page: Page, skipped: number): string {
+  return page.notice === undefined ? countRows(page, skipped) : `${countRows(page, skipped)}. ${page.notice}`;
+}
+
+function countRows({ kind, rows, next, total }: Page, skipped: number): string {
   if (rows.length > 0 && (skipped > 0 || next !== undefined))
     return `${formatNumber(skipped + 1)}–${formatNumber(skipped + rows.length)}${total === undefined ? "" : ` of ${formatNumber(total)}`}`;
   const folders = rows.filter((row) => typeof row === "string").length;
@@ -130,19 +134,21 @@ function describe({ kind, rows, next, total }: Page, skipped: number): string {
   return count(folders, "folder") + (rows.length > folders ? `, ${count(rows.length - folders, noun)}` : "");
 }
 
-function drawMessage(result: Page | string, { folder, search, mode, after }: Listing): HTMLElement[] {
+function drawMessage(result: Page | string, listing: Listing): HTMLElement[] {
+  const { folder, search, deleted } = listing;
   if (typeof result === "string") return [element("p", { class: "error", role: "alert" }, result)];
   if (result.rows.length > 0) return [];
-  if (after !== "") return [element("p", {}, "There are no more documents.")];
+  if (!isFirstPage(listing)) return [element("p", {}, "There are no more documents.")];
   if (search === "") return [element("p", {}, "There are no documents here yet.")];
-  const exact = mode === "" && isFilter(search) ? " A filter compares whole values, and their case counts." : "";
+  const exact = isFilter(search) ? " A filter compares whole values, and their case counts." : "";
   const everywhere = element("a", { href: changedHref({ folder: "", sort: "" }) }, "Search all folders");
-  return [element("p", {}, `No document matches.${exact}`), ...(folder === "" ? [] : [everywhere])];
+  const withDeleted = element("a", { href: changedHref({ deleted: "true" }) }, "Search deleted documents too");
+  const offers = [...(folder === "" ? [] : [everywhere]), ...(deleted === "" ? [withDeleted] : [])];
+  return [`No document matches.${exact}`, ...offers].map((line) => element("p", {}, line));
 }
 
 /** The example of a filter comes from the records on the page. */
-function placeholderOf({ mode }: Listing, page: Page | undefined): string {
-  if (mode !== "") return mode === "names" ? "Name starts with…" : "Words in the text or the name";
+function placeholderOf(page: Page | undefined): string {
   const columns = page?.kind === "records" ? columnsOf(page.rows) : [];
   const [key, value] = columns.findLast(([, sample]) => typeof sample === "number") ?? ["price", 10];
   return `Search, or filter like ${pathOf(key)} >= ${String(value)}`;

@@ -14,10 +14,9 @@ const OPERATORS: Readonly<Record<string, string>> = {
 };
 const CONDITION =
   /\s*("[^"]+"|[^"=!<>~]+?)\s*([=!<>~]+)\s*("[^"]*"|'[^']*'|[^\s"=<>][^"=<>]*?)(?:\s*$|\s+and\s+|\s*&&)/iy;
-const ADVICE =
-  'Compare fields with =, !=, <, <=, > or >=, as in: status = open and total > 10. To search for text, put it in "quotes".';
+const ADVICE = "Compare fields with =, !=, <, <=, > or >=, as in: status = open and total > 10.";
 
-/** Whether the text is meant as a filter, and not as words to search for. */
+/** Whether the text may be meant as a filter. */
 export function isFilter(text: string): boolean {
   return /[=<>]|\s~\s|^\s*\{/.test(text.replaceAll(/"[^"]*"/g, ""));
 }
@@ -40,16 +39,6 @@ export function parseFilter(text: string): Where {
     rest = rest.slice(whole.length);
   }
   return Object.fromEntries(where);
-}
-
-/** The words of a search. Quotes keep a phrase together. The table shows `town: Ulm`, but no value has that colon. */
-export function wordsOf(text: string): string[] {
-  return (text.match(/"[^"]+"|\S+/g) ?? []).map((word) => unquote(word.replace(/(?<=.):$/, "")));
-}
-
-/** The keys of a dotted path, in which `\.` is a dot within a key. */
-export function keysOf(path: string): string[] {
-  return path.split(/(?<!\\)\./).map((key) => key.replaceAll("\\.", "."));
 }
 
 export function pathOf(key: string): string {

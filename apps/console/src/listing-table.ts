@@ -2,13 +2,17 @@
 import { element } from "@yarrow/ui/element";
 import { pathOf } from "./filter.ts";
 import { formatBytes, formatTime, printable } from "./format.ts";
-import type { Match, NamedRecord, Page } from "./listing.ts";
+import type { NamedRecord, Page } from "./listing.ts";
 import { changedHref, folderHref, readListing, readLocation } from "./location.ts";
 import { badge, folderIcon } from "./render.ts";
 import type { Child } from "./render.ts";
+import { excerptOf, fold, isIn, spansOf } from "./search-words.ts";
+import type { Word } from "./search-words.ts";
 import { inDisplayOrder, isNested, summarize, valueAt } from "./values.ts";
 
 const COLUMNS_MAX = 40;
+/** About how much of a value fits into a column. */
+const CELL_CHARACTERS = 36;
 
 export function drawTable(page: Page): HTMLElement[] {
   switch (page.kind) {
@@ -21,21 +25,31 @@ export function drawTable(page: Page): HTMLElement[] {
           return drawRow(listed.name, cell(size), cell(formatTime(listed.changedAt)));
         }),
       );
-    case "matches":
-      return frame(
-        [heading("Match")],
-        page.rows.map((match) => drawRow(match.name, cell(element("small", {}, ...highlight(match))))),
-      );
-    case "records": {
-      const columns = columnsOf(page.rows);
-      return frame(columns.map(drawSorter), [
-        ...page.rows.map(({ name, value }) =>
-          drawRow(name, ...columns.map(([key]) => drawValue(valueAt(value, [key])))),
-        ),
-        ...(page.unreadable ?? []).map((name) => drawRow(name, cell(badge("bad", "Unreadable")))),
-      ]);
-    }
+    case "records":
+      return drawRecords(page);
   }
+}
+
+function drawRecords({ rows, words = [], unreadable = [] }: Page & { kind: "records" }): HTMLElement[] {
+  const columns = columnsOf(rows);
+  const cells = rows.map(({ value }) => columns.map(([key]) => drawValue(valueAt(value, [key]), words)));
+  const excerpts = rows.map(({ text = "" }, index) => excerptOf(text, wordsMissingFrom(cells[index]!, words)));
+  const hasMatchColumn = rows.some(({ isDeleted }, index) => isDeleted === true || excerpts[index] !== "");
+  const found = rows.map(({ name, isDeleted }, index) => {
+    const match = element("small", {}, ...highlight(printable(excerpts[index]!), words));
+    const matchCell = element("td", {}, ...(isDeleted === true ? [badge("bad", "Deleted"), " "] : []), match);
+    return drawRow(name, ...(hasMatchColumn ? [matchCell] : []), ...cells[index]!);
+  });
+  return frame(
+    [...(hasMatchColumn ? [heading("Match")] : []), ...columns.map(drawSorter)],
+    [...found, ...unreadable.map((name) => drawRow(name, cell(badge("bad", "Unreadable"))))],
+  );
+}
+
+/** The words that no cell shows, because they are elsewhere in the document, or beyond the width of a column. */
+function wordsMissingFrom(cells: readonly HTMLElement[], words: readonly Word[]): Word[] {
+  const shown = fold(cells.map(({ title }) => title.slice(0, CELL_CHARACTERS)).join("\n"));
+  return words.filter((word) => !isIn(shown, word));
 }
 
 /** The most frequent fields, each with one of its values. */
@@ -92,16 +106,17 @@ function drawRow(name: string, ...cells: readonly HTMLElement[]): HTMLElement {
   return element("tr", {}, element("th", { scope: "row" }, link), ...cells);
 }
 
-function drawValue(value: unknown): HTMLElement {
+function drawValue(value: unknown, words: readonly Word[]): HTMLElement {
   if (typeof value === "boolean") return cell(badge(value ? "good" : "neutral", String(value)));
   const text = value === undefined ? "" : printable(summarize(value).replaceAll(/\s/g, " "));
-  return element("td", { "data-type": typeof value, title: text }, text);
+  return element("td", { "data-type": typeof value, title: text }, ...highlight(text, words));
 }
 
-function highlight({ snippet, highlights }: Match): Child[] {
-  const parts = highlights.flatMap(({ start, end }, index) => [
-    snippet.slice(highlights[index - 1]?.end ?? 0, start),
-    element("mark", {}, snippet.slice(start, end)),
+function highlight(text: string, words: readonly Word[]): Child[] {
+  const spans = spansOf(text, words);
+  const parts = spans.flatMap(({ start, end }, index) => [
+    text.slice(spans[index - 1]?.end ?? 0, start),
+    element("mark", {}, text.slice(start, end)),
   ]);
-  return [...parts, snippet.slice(highlights.at(-1)?.end ?? 0)];
+  return [...parts, text.slice(spans.at(-1)?.end ?? 0)];
 }

@@ -8,7 +8,7 @@ export interface PageLocation {
   readonly name: string | undefined;
 }
 
-const LISTING_KEYS = ["folder", "search", "mode", "deleted", "sort", "fold", "after", "skipped"] as const;
+const LISTING_KEYS = ["folder", "search", "deleted", "sort", "fold", "after", "skipped"] as const;
 
 /** What the table shows. `after` is the cursor of its page, and `skipped` counts the rows before. "" is the default. */
 export type Listing = Readonly<Record<(typeof LISTING_KEYS)[number], string>>;

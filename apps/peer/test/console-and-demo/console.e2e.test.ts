@@ -190,7 +190,6 @@ describe("documents", () => {
   test("[CON5] are listed a page at a time, and found by name or content", async () => {
     const page = await open(`${shared.admin}/console/#view=documents`);
     const names = () => page.locator("#results bdi").allInnerTexts();
-    await page.selectOption("#search-mode", "Names");
     await page.fill("#search-text", "list/");
     await expectText(page, "#results", "list/049");
     for (const range of ["51–100", "101–120"]) {
@@ -200,7 +199,6 @@ describe("documents", () => {
     expect(await names()).toHaveLength(20);
     await page.click("#page-previous");
     await expectText(page, "#results bdi", "list/050");
-    await page.selectOption("#search-mode", "Full text");
     await page.fill("#search-text", 'Needle "');
     await expectText(page, "#results mark", "needle");
     expect(await page.innerText("#results small")).toContain(MARKUP);
