@@ -7,6 +7,7 @@
  * is accepted. Only a frame that starts with a malformed sync message is rejected, because it may have held an edit.
  */
 import { YarrowError } from "@yarrow/protocol";
+import type { Incarnation } from "@yarrow/protocol";
 import { messageYjsSyncStep1, messageYjsSyncStep2, messageYjsUpdate } from "y-protocols/sync";
 import { FrameReader, invalidFrame } from "./frame-reader.ts";
 import { namedIncarnation } from "./named-incarnation.ts";
@@ -37,7 +38,7 @@ export type ClientMessage =
   | { readonly type: "awareness"; readonly states: readonly DecodedState[] }
   | { readonly type: "query-awareness" }
   | { readonly type: "synced-before" }
-  | { readonly type: "reads-incarnation" }
+  | { readonly type: "incarnation"; readonly incarnation: Incarnation }
   | { readonly type: "own-clients"; readonly clients: readonly number[] }
   | { readonly type: "settles-invisible" }
   | { readonly type: "reads-refusals" };
@@ -51,7 +52,8 @@ export function decodeClientFrame(
 ): ClientMessage[] {
   const clients = declaredClients(bytes);
   if (clients !== undefined) return [{ type: "own-clients", clients }];
-  if (namedIncarnation(bytes) !== undefined) return [{ type: "reads-incarnation" }];
+  const incarnation = namedIncarnation(bytes);
+  if (incarnation !== undefined) return [{ type: "incarnation", incarnation }];
   const reader = new FrameReader(bytes);
   const messages: ClientMessage[] = [];
   while (reader.remaining > 0) {

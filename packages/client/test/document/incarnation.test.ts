@@ -116,6 +116,40 @@ describe("a site that lacks the end of the name's earlier document", () => {
   });
 });
 
+it.each([
+  ["is free", () => {}, undefined],
+  ["has a new document", (shop) => write(shop, "new"), "new"],
+])("[INC720] a site that has erased a name which %s takes no copy that it has never seen", async (_, next, text) => {
+  const { office, shop, link } = await divideSites((site) => site.erase(NAME));
+  await next(shop);
+  await office.delete(NAME);
+  await write(office, "secret");
+  const wire = await Wire.to(office);
+  const note = await openConnected({ peers: [wire.url, shop.url] }, NAME);
+  wire.cut();
+  const textAtShop = async () => (shop.documents().length ? storedText(shop, NAME) : undefined);
+  await until(() => note.state.peer === shop.url || /rename unknown/.test(note.state.error?.message));
+  expect([note.state.peer, await textAtShop()]).toEqual([undefined, text]);
+  await link();
+  note.reconnect();
+  await until(() => note.state.connection === "deleted");
+  expect(await textAtShop()).toBe(text);
+});
+
+it("[INC720] a draft that was begun before the erasure of its name is saved", async () => {
+  const peer = await startPeer({ query: false });
+  const wire = await Wire.to(peer);
+  const note = await openConnected({ peers: [wire.url] }, NAME);
+  wire.cut();
+  textOf(note).insert(0, "draft");
+  await write(peer, "old");
+  await peer.erase(NAME);
+  wire.mode = "up";
+  note.reconnect();
+  await note.saved();
+  expect(await storedText(peer, NAME)).toBe("draft");
+});
+
 it("[WEB361] tabs that have opened an empty copy of a reused name still sync without a network", async () => {
   const peer = await startPeer({ query: false });
   await write(peer, "old");
