@@ -60,6 +60,11 @@ const WAYS_TO_LEAVE = {
   "in pagehide, at a reload": "addEventListener('pagehide', save); location.reload()",
   "in pagehide, at a link": "addEventListener('pagehide', save); location.href += '&next'",
 };
+/** WebKit sends a transaction's requests only after its storage process has answered, which can be too late for the page. */
+const WAYS_TO_LEAVE_WEBKIT = {
+  "before a reload": "save().then(() => location.reload())",
+  "before a link": "save().then(() => (location.href += '&next'))",
+};
 const ROUNDS = 2;
 
 /** Each resolves to something with `newPage` and `close`. */
@@ -96,9 +101,7 @@ describe.each(Object.keys(BROWSERS))("%s", (name) => {
     await tab.evaluate(`list.patch("forms/1", { title: "Form" }).then(() => list.saved())`);
     wire.cut();
     const expected = { title: "Form" };
-    for (const [way, leave] of Object.entries(WAYS_TO_LEAVE)) {
-      // WebKit drops every transaction that starts in this event.
-      if (name === "WebKit" && leave.includes("pagehide")) continue;
+    for (const [way, leave] of Object.entries(name === "WebKit" ? WAYS_TO_LEAVE_WEBKIT : WAYS_TO_LEAVE)) {
       for (let round = 0; round < ROUNDS; round++) {
         const patch = { [`${way} ${round}`]: true };
         Object.assign(expected, patch);
