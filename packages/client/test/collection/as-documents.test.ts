@@ -200,6 +200,31 @@ describe("a discard", () => {
     expect([await stored(peer, NAME), await listedValues(peer)]).toEqual([PUMP, []]);
   });
 
+  it("[COL77] an offline patch that is discarded is not sent with an earlier one whose answer was lost", async () => {
+    const { peer, wire, openTab, reconnect } = await startDevice();
+    const tab = await openTab();
+    await until(() => tab.pumps.state.connection === "connected");
+    const { promise: isLost, resolve: lose } = Promise.withResolvers();
+    intercept(async (_url, body, send) => {
+      const response = await send();
+      if (!body?.includes('"update"')) return response;
+      wire.cut();
+      lose();
+      throw new TypeError("fetch failed");
+    });
+    await tab.pumps.patch(NAME, { status: "running" });
+    await isLost;
+    await until(() => tab.pumps.state.connection === "offline");
+    vi.unstubAllGlobals();
+    await tab.pumps.patch(NAME, { note: SECRET });
+    await tab.pumps.discard(NAME);
+    const wasSent = watchTraffic();
+    await reconnect(tab);
+    await until(() => shown(tab.pumps)[1].status === "running");
+    expect([await stored(peer, NAME), await listedValues(peer)]).toEqual([{ ...PUMP, status: "running" }, []]);
+    expect(wasSent(SECRET)).toBe(false);
+  });
+
   it.each(["at once", "before a reload", "after a reload", "in another tab"])(
     "[COL77] a refused patch that has lost to a colleague is not sent again if it is discarded %s",
     async (when) => {
