@@ -3,10 +3,8 @@
 export interface IndexedName {
   /** Such as `peer.open()` or `PeerOptions`. */
   readonly title: string;
-  readonly link: string;
-  /** The page that describes it. */
+  readonly link: string /** The page that describes it. */;
   readonly page: string;
-  readonly comment: string;
 }
 
 interface Task {
@@ -55,10 +53,9 @@ export function indexBlocks(names: readonly IndexedName[]): string[] {
   return TASKS.flatMap((task) => {
     const own = byTask.get(task);
     if (own === undefined) return [];
-    const calls = own.filter(isCall).map(({ link, comment }) => `- ${link}: ${firstSentence(comment)}`);
-    const others = own.filter((name) => !isCall(name)).map(({ link }) => link);
-    const types = others.length === 0 ? "" : `Types and constants:\n${others.join(",\n")}`;
-    return [`## ${task.title}`, calls.join("\n"), types].filter((block) => block !== "");
+    const calls = own.filter(isCall);
+    const others = own.filter((name) => !isCall(name));
+    return [`## ${task.title}`, ...paragraphOf("Calls", calls), ...paragraphOf("Types and constants", others)];
   });
 }
 
@@ -74,6 +71,6 @@ function isCall({ title }: IndexedName): boolean {
   return title.endsWith("()");
 }
 
-function firstSentence(text: string): string {
-  return text.split(/(?<=\.)\s/)[0]!;
+function paragraphOf(label: string, names: readonly IndexedName[]): string[] {
+  return names.length === 0 ? [] : [`${label}:\n${names.map(({ link }) => link).join(",\n")}`];
 }

@@ -121,7 +121,6 @@ function indexedNames(entry: Entry): IndexedName[] {
     title: section.title,
     link: link(entry, section),
     page: entry.topic.page,
-    comment: section.comment,
   }));
 }
 

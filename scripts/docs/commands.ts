@@ -7,9 +7,8 @@ type Command = Awaited<ReturnType<typeof createProgram>>;
 type Option = Command["options"][number];
 
 const ABOUT =
-  "This page collects the output of `yarrow COMMAND --help`. Commands reach the running peer through a Unix socket " +
-  "in its data folder, which only root and the user running the peer can open. The " +
-  "[guide](../guides/configuration.md#use-the-command-line-cli) says how they find that folder.";
+  "This page collects the output of `yarrow COMMAND --help`. The " +
+  "[guide](../guides/configuration.md#use-the-command-line-cli) says how commands reach the running peer.";
 
 const EXIT_CODES = [
   "## Exit codes",
@@ -56,25 +55,40 @@ function describe(command: Command, path: string, common: ReadonlySet<string>): 
   const parts = [`### ${path}`, command.description()];
   // The settings have a page of their own.
   if (command.name() === "serve") parts.push("Its options are listed under [Settings](settings.md).");
-  else if (command.commands.length === 0) parts.push(...parameters(command, path, common));
-  for (const part of command.commands) {
-    parts.push(
-      `**${path} ${part.name()}**: ${part.description()}`,
-      ...parameters(part, `${path} ${part.name()}`, common),
-    );
-  }
+  else if (command.commands.length === 0) parts.push(...tableOf(path, parameterRows(command, common)));
+  else parts.push(...subcommands(command, path, common));
   const extraHelp = extraHelpOf(command);
   if (extraHelp !== "") parts.push(`\`\`\`text\n${extraHelp}\n\`\`\``);
   return parts;
 }
 
-function parameters(command: Command, path: string, common: ReadonlySet<string>): string[] {
-  const positions = command.registeredArguments.map((argument) => [
-    code(argument.required ? `<${argument.name()}>` : `[${argument.name()}]`),
-    sentence(argument.description),
-  ]);
+/** An argument or option that several subcommands have is described once, above them. */
+function subcommands(command: Command, path: string, common: ReadonlySet<string>): string[] {
+  const all = command.commands.flatMap((part) => parameterRows(part, common));
+  const isShared = (row: string[]): boolean => all.filter((other) => other.join() === row.join()).length > 1;
+  const shared = new Map(all.filter(isShared).map((row) => [row.join(), row]));
+  const parts = command.commands.flatMap((part) => {
+    const rows = parameterRows(part, common);
+    const own = rows.filter((row) => !isShared(row));
+    const options = rows.filter((row) => isShared(row) && row[0]!.startsWith("`-")).map(([flags]) => flags);
+    const usage = [path, part.name(), ...part.registeredArguments.map(placeholderOf)].join(" ");
+    const taken = options.length === 0 ? "" : ` Takes ${options.join(" and ")}.`;
+    return [`**${code(usage)}**: ${part.description()}${taken}`, ...tableOf(`${path} ${part.name()}`, own)];
+  });
+  return [...tableOf(`${path} …`, [...shared.values()]), ...parts];
+}
+
+function parameterRows(command: Command, common: ReadonlySet<string>): string[][] {
+  const positions = command.registeredArguments.map((one) => [code(placeholderOf(one)), sentence(one.description)]);
   const own = command.options.filter((option) => !option.hidden && !common.has(option.description));
-  const rows = [...positions, ...own.map(optionRow)];
+  return [...positions, ...own.map(optionRow)];
+}
+
+function placeholderOf(argument: Command["registeredArguments"][number]): string {
+  return argument.required ? `<${argument.name()}>` : `[${argument.name()}]`;
+}
+
+function tableOf(path: string, rows: readonly string[][]): string[] {
   return rows.length === 0 ? [] : [table([code(path), "Description"], rows)];
 }
 

@@ -4,10 +4,8 @@ import { loadCommand } from "./commands.ts";
 import { code, page, sentence, table } from "./markdown.ts";
 
 const ABOUT =
-  "You can give each setting of `yarrow serve` as a flag, an environment variable, or a key in the configuration " +
-  "file. The key is the flag without its leading dashes. Flags override variables, and variables override the file. " +
-  "The [configuration guide](../guides/configuration.md) has an example, and the [value formats](#value-formats) " +
-  "are below.";
+  "Each setting of `yarrow serve` is a flag, an environment variable, and a key of the " +
+  "[configuration file](../guides/configuration.md). The key is the flag without its leading dashes.";
 
 const VALUE_FORMATS = [
   "## Value formats",
