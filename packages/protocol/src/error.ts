@@ -41,8 +41,7 @@ export type YarrowErrorCode =
    * The document already holds 1 MiB of pending updates (updates that depend on others that have not arrived), and
    * received another. A session is closed with code 1013 and resends its edits when it reconnects; a link is scheduled
    * for anti-entropy. The error clears when the missing updates arrive. If it persists, a client lost part of its local
-   * state, or every peer lost the missing updates: reload the browser tab. Pending updates are kept until the document
-   * is deleted and never take more than this 1 MiB.
+   * state, or every peer lost the missing updates: reload the browser tab.
    */
   | "YARROW_PENDING_FULL"
   // Documents
@@ -108,8 +107,8 @@ export type YarrowErrorCode =
   | "YARROW_VERSION_NOT_FOUND"
   /**
    * The document is too large for a version, or its versions have reached their [limit](limits.md) in number or total
-   * size. Remove versions that you no longer need. If tombstones make the document too large, continue in a copy made
-   * with `yarrow copy`. Offline edits stay behind in the original.
+   * size. Remove versions that you no longer need. If tombstones make the document too large,
+   * [continue in a copy](../guides/troubleshooting.md#a-document-is-close-to-a-limit).
    */
   | "YARROW_VERSION_LIMIT"
   /**

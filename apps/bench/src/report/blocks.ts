@@ -7,7 +7,6 @@ import {
   ageCosts,
   deviceValues,
   diskUse,
-  diskWrites,
   featureCosts,
   idleFollowers,
   memoryUse,
@@ -40,7 +39,7 @@ export const BLOCKS: readonly Block[] = [
   { path: CAPACITY, name: "memory", write: memoryUse },
   { path: CAPACITY, name: "idle followers", write: idleFollowers },
   { path: CAPACITY, name: "disk", write: diskUse },
-  { path: CAPACITY, name: "disk writes", write: diskWrites },
+
   { path: CAPACITY, name: "age", write: ageCosts },
   { path: CAPACITY, name: "a million users", write: millionUsers },
   { path: CAPACITY, name: "scaling", write: scaling },

@@ -155,10 +155,6 @@ export function diskUse({ growth, files }: Run): string[] {
   ];
 }
 
-export function diskWrites({ wear }: Run): string[] {
-  return wear.tables.map(({ head, rows }) => formatMarkdown(head, rows));
-}
-
 /** The measurement of write throughput is the yardstick, because it is short and keeps the main thread busy. */
 export function scaling(run: Run): string[] {
   const { command } = PLAN.find(({ name }) => name === "ingest")!;

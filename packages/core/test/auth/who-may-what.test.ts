@@ -21,7 +21,7 @@ const [visitors, machine] = tablesOf(
 const HOUR_MS = 3_600_000;
 const key = createApplicationKey();
 
-/** Rows of each table under its columns. */
+/** Rows of each table under its columns. A row that begins with several credentials counts once for each. */
 function tablesOf(page) {
   return page
     .split("\n\n")
@@ -33,7 +33,8 @@ function tablesOf(page) {
           .slice(1, -1)
           .map((cell) => cell.trim()),
       );
-      return rows.map((row) => ({ row, cells: Object.fromEntries(head.map((name, index) => [name, row[index]])) }));
+      const single = rows.flatMap(([first, ...others]) => first.split("; ").map((one) => [one, ...others]));
+      return single.map((row) => ({ row, cells: Object.fromEntries(head.map((name, index) => [name, row[index]])) }));
     });
 }
 
