@@ -5,36 +5,44 @@
 import { YarrowError, messageOf } from "@yarrow/core/command";
 import { EXIT_CODES } from "./exit-code.ts";
 import type { ExitCode } from "./exit-code.ts";
-import { paint, printable } from "./terminal/paint.ts";
+import { paint, printable, safeLines } from "./terminal/paint.ts";
 
-/** Returns the text for an error, ending in a newline. `debug` adds the stack and the causes. */
+/** An error whose message has several lines. In any other message, a line feed is part of a quoted value. */
+export class MultilineError extends YarrowError {
+  constructor(code: YarrowError["code"], lines: readonly string[]) {
+    super(code, lines.map(printable).join("\n"));
+  }
+}
+
+/**
+ * Returns the text for an error, ending in a newline. `debug` adds the stack and the causes. A message may quote names
+ * that users chose, so its control characters are escaped here.
+ */
 export function describeFailure(error: unknown, debug: boolean): string {
   const lines: string[] = [];
   if (error instanceof YarrowError) {
     // That advice is for programs that embed a peer.
     const message = error.message.replace(/; with hot reloading .*/, "");
-    lines.push(`${paint("yarrow:", "bold")} ${paint(error.code, "red")} ${asText(message)}`);
+    const escaped = error instanceof MultilineError ? message : printable(message);
+    lines.push(`${paint("yarrow:", "bold")} ${paint(error.code, "red")} ${escaped}`);
     for (const { base, current, written, line } of error.words ?? []) {
-      const [was, now, yours, where] = [base, current, written, line].map((text) => asText(JSON.stringify(text)));
+      const [was, now, yours, where] = [base, current, written, line].map((text) => printable(JSON.stringify(text)));
       lines.push(`  ${was} is now ${now}, and you wrote ${yours}${line === "" ? "" : ` in ${where}`}`);
     }
-    if (error.hint !== undefined) lines.push(`  ${paint("hint:", "cyan")} ${asText(error.hint)}`);
+    if (error.hint !== undefined) lines.push(`  ${paint("hint:", "cyan")} ${printable(error.hint)}`);
   } else {
-    const message = asText(messageOf(error));
+    const message = printable(messageOf(error));
     lines.push(`${paint("yarrow:", "bold")} ${paint("unexpected error:", "red")} ${message}`);
     if (!debug)
       lines.push(`  ${paint("hint:", "cyan")} Run the command again with YARROW_DEBUG=1 to see the stack trace.`);
   }
   if (debug) {
-    for (let cause: unknown = error; cause instanceof Error; cause = cause.cause)
-      lines.push(asText(cause.stack ?? cause.message));
+    for (let cause: unknown = error; cause instanceof Error; cause = cause.cause) {
+      const { message, stack = message } = cause;
+      lines.push(safeLines(stack.replace(message, () => printable(message))));
+    }
   }
   return `${withoutSecrets(lines.join("\n"))}\n`;
-}
-
-/** A message may quote names that users chose, so its control characters are escaped, except line feeds and tabs. */
-function asText(message: string): string {
-  return message.replaceAll("\r", String.raw`\r`).replaceAll(/[^\n\t]+/g, printable);
 }
 
 /**

@@ -23,8 +23,10 @@ export async function runCommandLine(words: readonly string[]): Promise<ExitCode
       (await import("./usage.ts")).refuseMissingValue(program, words);
     const odd = words.find((word) => word.includes("\uFFFD"));
     if (odd !== undefined) (await import("./garbled-words.ts")).refuseIfGarbled(odd);
-    if (words.length === 0)
-      throw (await import("./failure.ts")).usageError(`missing command\n\n${program.helpInformation()}`);
+    if (words.length === 0) {
+      const { MultilineError } = await import("./failure.ts");
+      throw new MultilineError("YARROW_USAGE", ["missing command", "", ...program.helpInformation().split("\n")]);
+    }
     await program.parseAsync([...words], { from: "user" });
     return exitCode;
   } catch (error) {

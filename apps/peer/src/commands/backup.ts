@@ -145,7 +145,7 @@ function reportWritten(file: string, manifest: BackupManifest): Report {
   const report = reportOf("written", file, manifest);
   const doubt = doubtAbout(manifest);
   if (doubt === undefined) return report;
-  note(printable(`the backup for ${file} is doubtful: ${doubt}`));
+  note(`the backup for ${file} is doubtful: ${doubt}`);
   return { ...report, code: EXIT_CODES.failed };
 }
 

@@ -81,7 +81,7 @@ async function bridge(
   const server = { kind, url: checkServer(url) };
   const rooms = [...names, ...(documents === undefined ? [] : await readNames(documents))];
   const { documents: stored = [], missing = [] } = store === undefined ? {} : await readStored(store);
-  for (const what of missing) note(`the store is incomplete, so documents may not be synced: ${printable(what)}`);
+  for (const what of missing) note(`the store is incomplete, so documents may not be synced: ${what}`);
   const folder = spaceFolder({ data, space });
   // A bridge for the unlisted documents alone would report that all are equal, while those of the spaces are not synced.
   if (space === undefined) await withPeer({ data }, (peer) => replicaStatus(peer, space));
@@ -133,7 +133,7 @@ async function readStored(place: string): Promise<Awaited<ReturnType<typeof list
   const store = await findStore(place);
   if (store === undefined)
     throw usageError(`${place} is not a store that yarrow import recognises; see yarrow import --help`);
-  return listStore(store, (text) => void process.stderr.write(`${printable(text)}\n`));
+  return listStore(store, (text) => note(text));
 }
 
 /** Prints the report whenever it differs from the last one. */
@@ -159,7 +159,7 @@ class Reporter {
     for (const { name, reason } of failed) {
       if (this.#failures.has(name)) continue;
       this.#failures.add(name);
-      process.stderr.write(`${printable(`cannot sync ${name}: ${reason}`)}\n`);
+      note(`cannot sync ${name}: ${reason}`);
     }
   }
 }

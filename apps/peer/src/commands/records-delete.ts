@@ -65,7 +65,7 @@ async function deleteSelected(peer: ControlClient, flags: DeleteFlags): Promise<
   const selection = { prefix: flags.prefix, where: flags.where };
   const { names, unreadable } = await withSpinner("finding records", findRecords(peer, selection));
   const found = `${count(names.size, "record")} under ${printable(flags.prefix)}`;
-  if (unreadable.length > 0) note(`these records cannot be read, and are kept: ${printable(listNames(unreadable))}`);
+  if (unreadable.length > 0) note(`these records cannot be read, and are kept: ${listNames(unreadable)}`);
   const deletes = names.size > 0 && !flags.dryRun;
   if (deletes && !flags.yes) {
     if (!canConfirm()) throw usageError(`this would delete ${found}`, "Add --yes to delete them.");
@@ -79,8 +79,7 @@ async function deleteSelected(peer: ControlClient, flags: DeleteFlags): Promise<
     ? await deleteRecords(peer, selection, names, bar).finally(() => bar.end())
     : { deleted: 0, failures: [] };
   const [first] = failures;
-  if (first !== undefined)
-    note(printable(`cannot delete ${listNames(failures.map(({ name }) => name))}: ${first.error}`));
+  if (first !== undefined) note(`cannot delete ${listNames(failures.map(({ name }) => name))}: ${first.error}`);
   const changed = deletes ? names.size - deleted - failures.length : 0;
   const failed = failures.length + unreadable.length;
   const parts = [

@@ -10,7 +10,6 @@ import { importRecords } from "../records/import-records.ts";
 import type { ImportOptions } from "../records/import-records.ts";
 import { printJson, printLine } from "../stdout.ts";
 import { note } from "../terminal/note.ts";
-import { printable } from "../terminal/paint.ts";
 import { createProgressBar } from "../terminal/progress-bar.ts";
 import { count, formatNumber } from "../terminal/quantity.ts";
 import { refuseEmptyPrefix } from "./empty-prefix.ts";
@@ -97,7 +96,7 @@ async function importFile(file: string, flags: ImportFlags): Promise<ExitCode> {
     place: file === "-" ? "stdin" : file,
     note: (text) => {
       bar.end();
-      note(printable(text));
+      note(text);
     },
   };
   const result = await withPeer(flags, (peer) => importRecords(file, { peer, options, bar })).finally(() => bar.end());

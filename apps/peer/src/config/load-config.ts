@@ -4,6 +4,7 @@
  * time.
  */
 import { nearestName, YarrowError } from "@yarrow/core/command";
+import { MultilineError } from "../failure.ts";
 import { isSameKey, pathOf, readConfigFile } from "./config-file.ts";
 import { CONFIG_KEYS, SETTINGS, VARIABLE_PREFIX, defaultSettings, variableOf } from "./config-schema.ts";
 import type { ConfigKey, ServeConfig, Settings } from "./config-schema.ts";
@@ -143,8 +144,8 @@ function unknownVariables(environment: Readonly<Record<string, string | undefine
 function configError(problems: readonly string[]): YarrowError {
   const [first = "", ...others] = problems;
   if (others.length === 0) return new YarrowError("YARROW_CONFIG_INVALID", first);
-  const list = problems.map((problem) => `\n  - ${problem}`).join("");
-  return new YarrowError("YARROW_CONFIG_INVALID", `${problems.length} problems in the configuration:${list}`);
+  const list = problems.map((problem) => `  - ${problem}`);
+  return new MultilineError("YARROW_CONFIG_INVALID", [`${problems.length} problems in the configuration:`, ...list]);
 }
 
 function suggestKey(name: string): string {

@@ -2,7 +2,8 @@
 import { mkdirSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { removeSync, YarrowError } from "@yarrow/core/command";
+import { removeSync } from "@yarrow/core/command";
+import { MultilineError } from "../failure.ts";
 import { DemoPasses } from "./demo-passes.ts";
 import { freePort } from "./free-port.ts";
 import { PeerProcess } from "./peer-process.ts";
@@ -122,9 +123,7 @@ async function allReady(peers: readonly PeerProcess[], timeoutMs: number): Promi
   const log = peers
     .filter((_, index) => !ready[index])
     .flatMap((peer) => peer.lastLog)
-    .map((line) => `\n    ${line}`);
-  throw new YarrowError(
-    "YARROW_TIMEOUT",
-    `peer ${missing.join(", ")} was not ready within ${timeoutMs / 1_000} s${log.join("")}`,
-  );
+    .map((line) => `    ${line}`);
+  const summary = `peer ${missing.join(", ")} was not ready within ${timeoutMs / 1_000} s`;
+  throw new MultilineError("YARROW_TIMEOUT", [summary, ...log]);
 }

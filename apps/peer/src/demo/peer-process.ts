@@ -9,7 +9,8 @@ import { spawn } from "node:child_process";
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
-import { shellQuote, YarrowError } from "@yarrow/core/command";
+import { shellQuote } from "@yarrow/core/command";
+import { MultilineError } from "../failure.ts";
 import { COMMAND_FILE } from "../runtime-paths.ts";
 import { commandName } from "./command-name.ts";
 
@@ -90,8 +91,8 @@ export class PeerProcess {
     if (stdout === null) return;
     const line = await Promise.race([once(stdout, "data"), this.ended]);
     if (Array.isArray(line)) return;
-    const log = this.#logLines.map((text) => `\n    ${text}`).join("");
-    throw new YarrowError("YARROW_LISTEN_FAILED", `peer ${this.name} did not start: ${line.how}${log}`);
+    const log = this.#logLines.map((text) => `    ${text}`);
+    throw new MultilineError("YARROW_LISTEN_FAILED", [`peer ${this.name} did not start: ${line.how}`, ...log]);
   }
 
   /** Resolves to true once `GET /readyz` succeeds, and to false if the peer exits or the signal aborts. */

@@ -69,7 +69,7 @@ export async function findSource({ data, from, space, prefix }: SourceOptions): 
   const spaces = hosted.filter((name) => !failures.has(name));
   const unreadable = new Map([...failures].filter(([name]) => covered.includes(name)));
   if (unlisted === undefined && spaces.length === 0 && failures.size > 0)
-    throw new YarrowError("YARROW_STORE_FAILED", describeUnreadable(failures).join("\n"));
+    throw new YarrowError("YARROW_STORE_FAILED", describeUnreadable(failures).join("; "));
   const included = covered.filter((name) => spaces.includes(name));
   const note = `the export includes the spaces ${listNames(included)}${hidden.length === 0 ? "" : old}`;
   return { path, prefix, spaces, unreadable, isSpace: false, note: included.length === 0 ? undefined : note };

@@ -1,6 +1,8 @@
 import type { WriteStream } from "node:tty";
+import { YarrowError } from "@yarrow/core/command";
 import { describe, expect, test } from "vitest";
 import { parseInstant } from "../../src/config/instant.ts";
+import { describeFailure, MultilineError } from "../../src/failure.ts";
 import { formatLine } from "../../src/log.ts";
 import { printable } from "../../src/terminal/paint.ts";
 import { count, formatBytes, formatDuration, formatInstant } from "../../src/terminal/quantity.ts";
@@ -11,6 +13,20 @@ describe("text", () => {
   test("control characters, line ends and marks of direction become escapes, all else stays", () => {
     expect(printable("a\u001b[2Jb\r\n\u202ec\u0085")).toBe("a\\u{1b}[2Jb\\u{d}\\u{a}\\u{202e}c\\u{85}");
     expect(printable("Zoë 🌾 田 ‑ ok")).toBe("Zoë 🌾 田 ‑ ok");
+  });
+
+  test("[CLI780] a name cannot add a line to an error, to its hint or to its stack", () => {
+    const name = "a\nforged\u001b[2J";
+    for (const [error, lineCount] of [
+      [new YarrowError("YARROW_DOCUMENT_NOT_FOUND", `there is no ${name}`, { hint: `Create ${name}.` }), 2],
+      [new MultilineError("YARROW_CONFIG_INVALID", ["2 problems:", `  - ${name}`, `  - ${name}`]), 3],
+      [new Error(`cannot open ${name}`, { cause: new Error(name) }), 2],
+    ]) {
+      const text = describeFailure(error, false);
+      expect(text).toContain("a\\u{a}forged\\u{1b}[2J");
+      expect(text.trimEnd().split("\n")).toHaveLength(lineCount);
+      expect(describeFailure(error, true)).not.toMatch(/^forged/m);
+    }
   });
 
   test("a line of the log for people cannot be broken by what it tells", () => {
