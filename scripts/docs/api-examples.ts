@@ -186,9 +186,10 @@ console.log(box.state.items); // []
 box.close();`,
 
   "client.logout()": `
-import { outbox } from "@yarrow/client/outbox";
-
-// A logout destroys unsent work. Only the outbox knows all of it.
-await outbox(client).saved();
-await client.logout();`,
+try {
+  await client.logout();
+} catch (error) {
+  if (error.code !== "unsaved") throw error;
+  console.log("Some work stays on this device until the next login.");
+}`,
 };

@@ -24,7 +24,7 @@ export async function fileUrl(client: Client, name: string, id: string): Promise
   return cache.url(name, id, await queue.blobOf(id));
 }
 
-/** The files that no peer has yet. Call it when the page starts, to send those of earlier visits. Errors: closed. */
+/** The files that no peer has yet. Like the other calls here, it starts to send those of earlier visits. Errors: closed. */
 export function uploads(client: Client): Uploads {
   return filesOf(client as ClientInternals).queue;
 }

@@ -289,7 +289,7 @@ describe.each(sweep(TRANSPORTS))("offline copies, over %s", (transport) => {
     const [second, others] = [await load(ann), await load(bob)];
     expect([textOf(others.note).toJSON(), others.note.state.loaded]).toEqual(["", false]);
     const loggedOut = new Promise<void>((resolve) => second.client.on("logout", resolve));
-    await Promise.all([tab.client.logout(), loggedOut]);
+    await Promise.all([tab.client.logout({ discard: true }), loggedOut]);
     expect([second.note.state.connection, others.note.state.storage]).toEqual(["closed", "ready"]);
     expect([(await copiesOf(ann)).length, (await copiesOf(bob)).length]).toEqual([0, 1]);
   });

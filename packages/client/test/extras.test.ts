@@ -68,7 +68,7 @@ it("rejects a request with invalid peers, an invalid path or an aborted signal",
   await expect(api("/documents", { signal: AbortSignal.abort("stop") })).rejects.toBe("stop");
 });
 
-it("[WEB14] sends unsaved copies without connecting saved ones, and hands over deleted ones", async () => {
+it("[WEB14] a new client sends unsaved copies without connecting saved ones, and hands over deleted ones", async () => {
   const peer = await startPeer();
   const wire = await Wire.to(peer);
   const offline = randomUUID();
@@ -84,12 +84,16 @@ it("[WEB14] sends unsaved copies without connecting saved ones, and hands over d
   const opened: string[] = [];
   const token = ({ name = "" }) => (opened.push(name), "token");
   const handed: unknown[] = [];
-  await sendOfflineEdits(startClient({ peers: [peer.url!], offline, token }), (name, deletion) =>
-    handed.push([name, textOf(deletion).toString(), deletion.unsaved]),
+  startClient({ peers: [peer.url!], offline, token }).on("deleted", (deletion) =>
+    handed.push([deletion.name, textOf(deletion).toString(), deletion.unsaved]),
   );
   await until(async () => handed.length > 0 && (await storedText(peer, "edited")) === "old new");
   expect(handed).toEqual([["deleted", "old new", true]]);
   expect(opened).not.toContain("saved");
+});
+
+it("sendOfflineEdits names what has replaced it", () => {
+  expect(sendOfflineEdits).toThrow("a client with `offline` sends stored work by itself");
 });
 
 it("[REV7] a write that is refused after it has started is not repeated, and the next one has a new token", async () => {

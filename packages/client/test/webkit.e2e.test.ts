@@ -135,7 +135,7 @@ it("[WEB120] a logout closes the other tab, and leaves no database", async () =>
   const [first, second] = [await openInSync(), await openInSync()];
   wire.cut();
   await sell(second, "cake");
-  await first.evaluate("client.logout()");
+  await first.evaluate("client.logout({ discard: true })");
   await soon(second, "[note.state.connection, orders.state.connection]").toEqual(["closed", "closed"]);
   await soon(first, DATABASES).toEqual([]);
   for (const tab of [first, second]) expect(await tab.evaluate("errors")).toEqual([]);
@@ -182,7 +182,7 @@ it("[WEB121] a logout after the end of the storage process leaves no database", 
   device.browser.killStorageProcess();
   // Once the page has noticed, WebKit lists no databases instead of failing.
   await soon(tab, `${DATABASES}.catch(String)`).toEqual([]);
-  await tab.evaluate("client.logout()");
+  await tab.evaluate("client.logout({ discard: true })");
   expect(await (await device.restart(`${device.origin}/empty`)).evaluate(DATABASES)).toEqual([]);
 });
 

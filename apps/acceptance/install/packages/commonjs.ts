@@ -31,7 +31,6 @@ const PROGRAMS = [
       await pumps.patch("pumps/1", { checks: { seal: "ok" } });
       assert.deepEqual(pumps.state.records, [{ name: "pumps/1", value: { checks: { seal: "ok" } } }]);
       require("@yarrow/core/client/files").addFile(client, "pumps/1", new Blob(["photo"]));
-      await require("@yarrow/core/client/extras").sendOfflineEdits(client);
       await assert.rejects(require("@yarrow/core/client/outbox").outbox(client).saved(), { code: "config" });
       client.close();
       const storage = require("@yarrow/core/client/sqlite").sqliteStorage(new (require("better-sqlite3"))(":memory:"));
@@ -40,7 +39,7 @@ const PROGRAMS = [
       await sales.patch("sales/1", { total: 1 });
       while (sales.state.storage === "loading") await new Promise((resolve) => sales.subscribe(resolve));
       assert.equal(sales.state.storage, "ready");
-      await offline.logout();`,
+      await offline.logout({ discard: true });`,
   ),
 ];
 

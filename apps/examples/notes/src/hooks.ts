@@ -2,7 +2,7 @@
 import type { ClientDocument, Subscribable } from "@yarrow/client";
 import { useCallback, useEffect, useEffectEvent, useState, useSyncExternalStore } from "react";
 import { linkTo } from "./names.ts";
-import { openNote, useSession } from "./session.ts";
+import { useSession } from "./session.ts";
 
 /** The current state of a document or a list. */
 export function useLive<State>(source: Subscribable<State>): State {
@@ -19,7 +19,7 @@ export function useDocument(name: string): ClientDocument | undefined {
   useEffect(() => {
     let release: () => void;
     const open = (isShown: boolean): void => {
-      const opened = openNote(client, name);
+      const opened = client.open(name);
       const show = (): void => setNote(opened);
       const reopen = (): void => {
         release();

@@ -5,7 +5,6 @@ import * as Y from "yjs";
 import type { Question } from "./controls.tsx";
 import { TITLE_LENGTH_MAX, linkTo, nameOf, titleOf } from "./names.ts";
 import { RequestError, json, pathOf, succeeded } from "./requests.ts";
-import { openNote } from "./session.ts";
 import type { Session } from "./session.ts";
 
 export const SAVE_TIMEOUT_MS = 5_000;
@@ -18,11 +17,11 @@ export function newNote({ client, list }: Session): Question {
     async submit(title) {
       const name = nameOf(title);
       if (list.state.documents.some((listed) => listed.name === name)) throw new Error("That title is taken.");
-      let note = openNote(client, name);
+      let note = client.open(name);
       try {
         while (await isOutdatedCopy(note, name)) {
           note.close();
-          note = openNote(client, name);
+          note = client.open(name);
         }
         if (note.doc.store.clients.size > 0) throw new Error("That title is taken.");
         // The first edit creates a document, also offline. "default" is the root that Tiptap edits.

@@ -1,7 +1,7 @@
 /** Login, logout, and the Yarrow client of the current user. */
 import { connect } from "@yarrow/client";
-import type { Client, ClientDocument, Deletion, DocumentList } from "@yarrow/client";
-import { createFetch, sendOfflineEdits } from "@yarrow/client/extras";
+import type { Client, ClientError, Deletion, DocumentList } from "@yarrow/client";
+import { createFetch } from "@yarrow/client/extras";
 import type { PeerFetch } from "@yarrow/client/extras";
 import { uploads } from "@yarrow/client/files";
 import type { Uploads } from "@yarrow/client/files";
@@ -22,6 +22,9 @@ export interface Session {
 /** The user's name and the peers' URLs are kept in localStorage, so that the page can start offline. Tokens are not. */
 const ACCOUNT = "notes-account";
 
+/** This tab still has to end the session after the client's logout. */
+let isLoggingOut = false;
+
 export const SessionContext = createContext<Session | undefined>(undefined);
 
 export function useSession(): Session {
@@ -37,16 +40,9 @@ export function resumeSession(): Session | undefined {
     token: async () => (await callBackend("token", { user })).text(),
     offline: user,
   });
-  client.on("logout", () => location.replace("/"));
-  void sendOfflineEdits(client, (name, deletion) => recover(client, name, deletion));
+  client.on("logout", () => isLoggingOut || location.replace("/"));
+  client.on("deleted", (deletion) => recover(client, deletion.name, deletion));
   return { user, peers, client, api: createFetch(client), list: client.list(PREFIX), uploads: uploads(client) };
-}
-
-/** Opens a note. The listener outlives `close()`, because a note with unsaved edits stays connected in the background. */
-export function openNote(client: Client, name: string): ClientDocument {
-  const note = client.open(name);
-  note.on("deleted", (deletion) => recover(client, note.name, deletion));
-  return note;
 }
 
 /** A peer normally keeps the unsaved edits of a deleted note as a conflict. If it could not, they go into a new note. */
@@ -61,11 +57,17 @@ export async function logIn(user: string, password: string): Promise<void> {
   localStorage.setItem(ACCOUNT, await (await callBackend("login", { user, password })).text());
 }
 
-/** Ends the session, and deletes the user's offline copies in all tabs. */
+/** Sends the last edits, which needs the session, and then ends that. Unsent edits stay for the user's next login. */
 export async function logOut({ client }: Session): Promise<void> {
-  await callBackend("logout", {});
+  isLoggingOut = true;
+  // The other tabs reload after the logout, and must not connect again.
   localStorage.removeItem(ACCOUNT);
-  await client.logout();
+  await client.logout().catch((error: ClientError) => {
+    if (error.code !== "unsaved") throw error;
+    alert("Some edits could not be sent. They stay on this device until you sign in here again.");
+  });
+  await callBackend("logout", {});
+  location.replace("/");
 }
 
 export function callBackend(route: string, body: object): Promise<Response> {

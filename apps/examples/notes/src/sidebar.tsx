@@ -88,7 +88,7 @@ function Recent(props: { documents: readonly ListedDocument[]; current: string |
 function signOut(session: Session): Question {
   return {
     title: "Sign out?",
-    text: "This removes your notes from this device. Edits that are not saved yet will be lost.",
+    text: "This sends your last edits, and removes your notes from this device.",
     button: "Sign out",
     submit: () => logOut(session),
   };

@@ -10,7 +10,10 @@ export interface ClientOptions {
    * a peer rejects it. All documents share one token, unless the function reads `scope.name`.
    */
   readonly token?: string | ((scope: TokenScope) => string | Promise<string>) | undefined;
-  /** The user's id. If set, documents are stored on the device under this id and shared between the user's tabs. */
+  /**
+   * The user's id. If set, documents are stored on the device under this id and shared between the user's tabs. The client
+   * sends the stored edits of earlier visits by itself.
+   */
   readonly offline?: string | undefined;
   /** Where `offline` stores them, such as the result of `sqliteStorage`. Default: the browser's storage. */
   readonly storage?: OfflineStorage | undefined;
@@ -32,14 +35,24 @@ export interface Client {
   open(name: string, options?: OpenOptions): ClientDocument;
   /** Follows the documents whose names start with `prefix`. */
   list(prefix?: string, listener?: (state: ListState) => void): DocumentList;
-  /** Closes the client and deletes the user's offline copies, in all tabs. Unsaved edits are discarded. Errors: storage. */
-  logout(): Promise<void>;
+  /**
+   * Sends unsent work for at most ten seconds, closes the user's clients in all tabs, and deletes the user's offline store.
+   * If work is still unsent, it keeps the store for the next login and rejects with `unsaved`. Errors: unsaved, storage.
+   */
+  logout(options?: LogoutOptions): Promise<void>;
   /** Retries pending work, as a browser's `online` event does. Call it when the network or the foreground is back. */
   reconnect?(): void;
   /** Listens for a logout in this or another tab. Returns a function that removes the listener. */
   on(event: "logout", listener: () => void): () => void;
+  /** Listens for the deletion of any open document, including those that the client has opened to send stored edits. */
+  on(event: "deleted", listener: (deletion: Deletion & { readonly name: string }) => void): () => void;
   /** Closes all documents and lists immediately. Offline copies are kept. */
   close(): void;
+}
+
+export interface LogoutOptions {
+  /** Deletes the offline store at once, and with it all unsent work. Default false. */
+  readonly discard?: boolean | undefined;
 }
 
 export interface OpenOptions {
@@ -159,5 +172,6 @@ export interface ClientError extends Error {
     | "copies"
     | "timeout"
     | "storage"
+    | "unsaved"
     | "closed";
 }

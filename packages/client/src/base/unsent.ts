@@ -24,6 +24,16 @@ export interface OutboxItem {
   readonly error: ClientError | undefined;
 }
 
+export type PartKind = "record" | "file";
+
+/** Records or files, once their code has started. A page without them need not load that code. */
+export interface Part {
+  /** Whether it has unsent work that may be only in memory. */
+  hasUnstoredWork(): boolean;
+  /** Opens the outbox's view of it. */
+  openSource(changed: () => void): UnsentSource;
+}
+
 /** One kind of unsent work. It sends what it finds until it is closed. */
 export interface UnsentSource {
   /** Whether storage has been read. */
@@ -33,6 +43,8 @@ export interface UnsentSource {
   items(): readonly OutboxItem[];
   /** Reads storage for other tabs' work. If `isThorough`, it trusts no earlier read. It never rejects. */
   refresh(isThorough?: boolean): Promise<void>;
+  /** Takes a message that another tab has posted while the code of this kind was loading. */
+  receive?(message: unknown): void;
   discard(item: OutboxItem): Promise<void>;
   close(): void;
 }

@@ -1,6 +1,7 @@
 /** What `connect` returns, beyond its public type. The other entry points build on it. */
 import type { Client, ClientOptions } from "../base/api.ts";
 import type { Emitter } from "../base/store.ts";
+import type { Part, PartKind } from "../base/unsent.ts";
 import type { Peers } from "../net/peers.ts";
 import type { Tokens } from "../net/token.ts";
 import type { Forgotten } from "../storage/forgotten.ts";
@@ -27,6 +28,12 @@ export interface ClientInternals extends Omit<Required<Client>, "on">, Emitter {
   readonly unmerged: Map<string, Unmerged>;
   /** The documents that were edited after their end. The event `stranded` has the document of each such edit. */
   readonly stranded: Set<OpenDocument>;
+  /** Those that have started. The event `part` follows each start. */
+  readonly parts: Partial<Record<PartKind, Part>>;
+  /** Whether an outbox is open, which then reads and sends the offline copies. */
+  hasOutbox: boolean;
+  /** Does nothing if that kind has started. */
+  addPart(kind: PartKind, part: Part): void;
   /** Calls `opened` with each document, now and until the returned function is called. Errors: closed. */
   watch(opened: (document: OpenDocument) => void): () => void;
   /** The document that `open` would share. */

@@ -61,6 +61,11 @@ export class Subdocuments<Document extends Opened> {
     return !this.unsaved.size;
   }
 
+  /** Whether one of them has edits although it has never been opened. */
+  get hasStrayEdits(): boolean {
+    return [...this.unsaved].some((part) => !this.opened.has(part));
+  }
+
   get open(): Document[] {
     return [...this.#open];
   }

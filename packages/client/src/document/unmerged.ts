@@ -1,6 +1,7 @@
 /** Keeps content that cannot be sent for the outbox, apart from the offline copies. */
 import * as Y from "yjs";
 import { storageFailed } from "../base/store.ts";
+import { SCHEMAS } from "../storage/private-databases.ts";
 import { privateDatabase } from "../storage/user-storage.ts";
 import type { UserStorage } from "../storage/user-storage.ts";
 import { TICK_MS } from "../wire/limits.ts";
@@ -18,8 +19,6 @@ export interface Unmerged {
 }
 
 /** It has each `Unmerged` under the id of its outbox item. */
-export const UNMERGED_SCHEMA = { unmerged: {} };
-
 export function unmergedDatabase(storage: UserStorage): string {
   return privateDatabase(storage.namespace, "unmerged");
 }
@@ -83,7 +82,7 @@ async function store(
 ): Promise<boolean> {
   const { storage, unmerged } = client;
   try {
-    await storage?.visit(unmergedDatabase(storage), UNMERGED_SCHEMA, (stores) => {
+    await storage?.visit(unmergedDatabase(storage), SCHEMAS.unmerged, (stores) => {
       begun?.();
       if (unmerged.has(id)) stores.unmerged.put(unmerged.get(id), id);
     });

@@ -58,9 +58,9 @@ export class EndedCheck {
   }
 
   /** Checks all copies and the stored `rows` of records, if that is due. It can be called often. */
-  checkAll(rows: CopySource): void {
+  checkAll(rows: CopySource | undefined): void {
     if (this.#wanted || Date.now() < this.#lookAt) return;
-    this.#wanted = [...this.#sources, rows];
+    this.#wanted = this.#sources.concat(rows ?? []);
     this.#start();
   }
 

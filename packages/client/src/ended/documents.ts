@@ -26,7 +26,7 @@ export class StoredDocuments implements CopySource {
     for (const name of (await this.names()).filter((stored) => reported.has(stored))) {
       if (this.#client.isClosed) break;
       // The outbox reports a copy that cannot be read.
-      const inspection = await inspectCopies(this.#client.storage!, name, undefined).catch(() => undefined);
+      const inspection = await inspectCopies(this.#client.storage!, name).catch(() => undefined);
       let opening: Promise<void> | undefined;
       const open = async (): Promise<void> => {
         if (refusals < CHECK_REFUSALS_MAX && (await this.#open(name)) === "refused") refusals++;

@@ -7,11 +7,10 @@ import { clientError, stateError } from "../base/store.ts";
 import type { OutboxItem, UnsentSource } from "../base/unsent.ts";
 import type { OpenDocument } from "../document/document.ts";
 import type { ClientInternals } from "../document/internals.ts";
-import { inspectCopies, seemsSaved, unsettledCopies } from "../document/offline-copy.ts";
-import { untilLoaded } from "../document/saved.ts";
+import { inspectCopies, seemsSaved } from "../document/offline-copy.ts";
+import { openForSending } from "../document/stored-copies.ts";
 import type { TabMessage, TabNews } from "../document/tabs.ts";
 import { copiesAmong } from "../storage/user-storage.ts";
-import type { UserStorage } from "../storage/user-storage.ts";
 import { OTHER_TAB_MS } from "./limits.ts";
 import { UnmergedEdits } from "./unmerged.ts";
 
@@ -157,7 +156,7 @@ export class UnsentDocuments implements UnsentSource {
 
   #check(document: OpenDocument): void {
     const { name, hasEnded, hasEdits, isDisplaced, isSilent, state } = document;
-    const isStray = !hasEnded && hasStrayEdits(document);
+    const isStray = !hasEnded && document.subdocuments.hasStrayEdits;
     // A silent document has left its earlier edits to a successor, and its later ones are listed as unmerged.
     const isUnsent =
       (hasEdits && !isSilent) ||
@@ -227,17 +226,10 @@ export class UnsentDocuments implements UnsentSource {
     this.#forgetEnded((ended) => ended.name === name && wasStored(ended) && !unsaved.includes(ended.id));
     const unopened = unsaved.filter((id) => ![...this.#documents.keys()].some((document) => document.id === id));
     if (this.#isClosed || !unopened.length) return;
-    const document = client.open(name) as OpenDocument;
-    await releaseWhenLoaded(document);
+    const document = await openForSending(client, name);
     if (document.state.storage === "failed" && !document.hasEdits) throw new Error("the offline store has failed");
     if (!this.#isClosed) for (const id of unopened) if (id !== document.id) client.sendCopy(name, id);
   }
-}
-
-/** The names that have offline copies, and first those that may have unsent edits. */
-export async function namesByUrgency(storage: UserStorage): Promise<string[]> {
-  const [unsettled, all] = await Promise.all([unsettledCopies(storage), storage.copies()]);
-  return [...new Set([...unsettled.filter((name) => !seemsSaved(storage, name)), ...all])];
 }
 
 /** The names that have offline copies. */
@@ -245,19 +237,6 @@ async function storedNames({ storage }: ClientInternals): Promise<string[]> {
   return (await storage?.copies()) ?? [];
 }
 
-/** Closes a document once its offline copy is loaded. It stays connected while it has edits to send. */
-export async function releaseWhenLoaded(document: OpenDocument): Promise<void> {
-  await untilLoaded(document);
-  document.close();
-  // End it now instead of at its next tick, before it connects.
-  if (document.users === 0 && document.state.saved) document.end();
-}
-
 function itemOf(name: string, error: ClientError | undefined): OutboxItem {
   return { kind: "document", name, error };
-}
-
-/** Whether one of its subdocuments has edits although it has never been opened. */
-function hasStrayEdits({ subdocuments: { unsaved, opened } }: OpenDocument): boolean {
-  return [...unsaved].some((part) => !opened.has(part));
 }

@@ -6,10 +6,9 @@
  */
 import { clientError } from "../base/store.ts";
 import type { OutboxItem, UnsentSource } from "../base/unsent.ts";
-import type { ClientInternals } from "../document/internals.ts";
-import { filesOf } from "../files/client-files.ts";
 import { RECORD_WAIT_MS } from "../files/limits.ts";
-import type { Entry } from "../files/uploads.ts";
+import type { Sender } from "../files/sender.ts";
+import type { Entry, TabMessage, UploadQueue } from "../files/uploads.ts";
 
 export interface UnsentFiles extends UnsentSource {
   /** Whether files may be about to become items, because another tab is storing them or their record is being given back. */
@@ -18,8 +17,7 @@ export interface UnsentFiles extends UnsentSource {
   noteOtherWork(names: ReadonlySet<string> | undefined): void;
 }
 
-export function unsentFiles(client: ClientInternals, changed: () => void): UnsentFiles {
-  const { queue, sender } = filesOf(client);
+export function unsentFiles(queue: UploadQueue, sender: Sender, changed: () => void): UnsentFiles {
   /** Since when a file's name has had no unsent document or record. */
   const aloneSince = new WeakMap<Entry, number>();
   const overdue = clientError("timeout", "no peer has the record of this file; save the record, or discard the file");
@@ -60,6 +58,7 @@ export function unsentFiles(client: ClientInternals, changed: () => void): Unsen
     },
     // The queue has its own timer.
     refresh: async (isThorough) => (isThorough ? queue.scan() : undefined),
+    receive: (message) => queue.receive(message as TabMessage),
     discard: ({ id }) => queue.discard(id!),
     close: queue.on("update", changed),
   };

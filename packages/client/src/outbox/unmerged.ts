@@ -3,9 +3,10 @@ import { equalFlat } from "lib0/array";
 import { clientError, silenceError, storageFailed } from "../base/store.ts";
 import type { OutboxItem } from "../base/unsent.ts";
 import type { ClientInternals } from "../document/internals.ts";
-import { UNMERGED_SCHEMA, unmergedDatabase } from "../document/unmerged.ts";
+import { unmergedDatabase } from "../document/unmerged.ts";
 import type { Unmerged } from "../document/unmerged.ts";
 import type { ObjectStore } from "../storage/backend.ts";
+import { SCHEMAS } from "../storage/private-databases.ts";
 
 export class UnmergedEdits {
   /** Whether the last read of the store has failed. */
@@ -58,7 +59,7 @@ export class UnmergedEdits {
         return [id, known && equalFlat(known.update, value.update) ? known : value];
       });
     };
-    const entries = await storage.visit(unmergedDatabase(storage), UNMERGED_SCHEMA, read, ({ length }) => !length);
+    const entries = await storage.visit(unmergedDatabase(storage), SCHEMAS.unmerged, read, ({ length }) => !length);
     this.#stored = new Map(entries);
   }
 }

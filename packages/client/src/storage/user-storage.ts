@@ -112,18 +112,28 @@ export class UserStorage {
     this.#since = -1;
   }
 
-  /** Deletes all of the user's databases. Errors: storage. */
-  async logout(): Promise<void> {
-    const { namespace } = this;
-    const { logouts, turns } = this.#scheduler;
+  /** Resolves when the user's databases that are being opened or deleted now have had their turn. */
+  opened(): Promise<unknown> {
+    const turns = [...this.#scheduler.turns];
+    return Promise.allSettled(turns.flatMap(([name, turn]) => (name.startsWith(this.namespace) ? turn : [])));
+  }
+
+  /** Ends all of the user's clients, including those that miss the message. Returns the time of this logout. */
+  markLogout(): number {
     // The clock may stand still, or have been set back.
     const time = Math.max(this.#lastLogout() + 1, this.#since + 1, Date.now());
-    logouts.set(namespace, time);
-    this.#backend.logoutMark?.(namespace, time);
+    this.#scheduler.logouts.set(this.namespace, time);
+    this.#backend.logoutMark?.(this.namespace, time);
+    return time;
+  }
+
+  /** Deletes all of the user's databases. Errors: storage. */
+  async logout(): Promise<void> {
+    const time = this.markLogout();
     // A database that is being created is not listed yet, and is deleted in its own turn.
-    const underWay = Promise.allSettled([...turns].flatMap(([name, turn]) => (name.startsWith(namespace) ? turn : [])));
+    const underWay = this.opened();
     try {
-      const names = await this.list(namespace);
+      const names = await this.list(this.namespace);
       // The page has been cached or frozen, and the user may have logged in again meanwhile.
       if (Date.now() > time + LOGOUT_STALE_MS) throw clientError("timeout", "timeout");
       await Promise.all([underWay, ...names.map((name) => this.delete(name))]);

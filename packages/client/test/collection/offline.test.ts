@@ -1,6 +1,5 @@
 /** Collections with an offline store: reloads, tabs and a full store. A new client is a new page. */
 import { expect, it } from "vitest";
-import { sendOfflineEdits } from "../../src/extras.ts";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { authorize, fillStore, goOffline, inJournal, loadPumps, openPumps, put, shown, stored } from "./collections.ts";
@@ -34,7 +33,6 @@ it("[COL9] loads and takes writes without a network, across reloads, and a logou
   const expected = { 1: { checks: { seal: "failed", motor: "ok" } }, 3: { parts: [1] } };
   expect(shown(third.pumps)).toEqual(expected);
   expect(third.pumps.state).toMatchObject({ loaded: true, saved: false });
-  await sendOfflineEdits(third.client);
   expect(await third.client.storage.copies()).toEqual([]);
 
   wire.mode = "up";

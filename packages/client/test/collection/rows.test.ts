@@ -5,7 +5,7 @@ import { LONG } from "@yarrow/testing/rounds";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 import { settle, startPeer, until } from "@yarrow/core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
-import { unsentRecords } from "../../src/collection/views/unsent.ts";
+import { startRecords } from "../../src/collection/views/unsent.ts";
 import { Wire } from "../clients.ts";
 import { authorize, goOffline, inStore, intercept, loadPumps, openPumps, put, shown, stored } from "./collections.ts";
 import { readOffline, storedNames } from "./collections.ts";
@@ -238,7 +238,8 @@ describe("damage", () => {
     });
     await inJournal(offline, (calls) => calls.add(null));
     const { client, pumps } = await loadPumps([peer], { offline });
-    const unsent = unsentRecords(client, () => {});
+    startRecords(client);
+    const unsent = client.parts.record.openSource(() => {});
     onTestFinished(() => unsent.close());
     const listed = () => unsent.items().map(({ name, error }) => `${name} ${error?.code}`);
     await expect.poll(() => listed().sort()).toEqual([" storage", "pumps/1 storage"]);

@@ -318,7 +318,9 @@ describe("the offline store", () => {
     onTestFinished(() => clock.mockRestore());
     await readOffline(wire, { offline, where: DONE });
     expect(await storedNames(offline)).toHaveLength(2);
-    const valves = collection(startClient({ peers: [peer.url], token: "ann", offline }), "valves/");
+    // Without a token for the pumps, this page cannot send their changes.
+    const token = ({ prefix }) => (prefix === "valves/" ? "ann" : Promise.reject(new Error("no token")));
+    const valves = collection(startClient({ peers: [peer.url], token, offline }), "valves/");
     await until(() => valves.state.loaded);
     expect(await readOffline(wire, { offline, where: OPEN })).toEqual({
       loaded: false,

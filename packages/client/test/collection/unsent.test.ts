@@ -1,7 +1,7 @@
 /** The records and deletions in the outbox. */
 import { expect, it, onTestFinished } from "vitest";
 import { collection } from "../../src/collection.ts";
-import { unsentRecords } from "../../src/collection/views/unsent.ts";
+import { startRecords } from "../../src/collection/views/unsent.ts";
 import { OUTBOX_PREFIXES_MAX } from "../../src/wire/collection-limits.ts";
 import { startClient } from "../clients.ts";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
@@ -11,7 +11,8 @@ import { authorize, goOffline, inStore, loadPumps, openPumps, put, shown, stateO
 useIndexedDb();
 
 async function openUnsent(client) {
-  const unsent = unsentRecords(client, () => {});
+  startRecords(client);
+  const unsent = client.parts.record.openSource(() => {});
   onTestFinished(() => unsent.close());
   await unsent.refresh();
   const listed = () =>

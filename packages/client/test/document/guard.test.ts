@@ -6,7 +6,8 @@ import { refuseForeign } from "@yarrow/core/src/documents/yjs-module.ts";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { isInTransaction, listen, setGuarded } from "../../src/document/guard.ts";
-import { UNMERGED_SCHEMA, unmergedDatabase } from "../../src/document/unmerged.ts";
+import { unmergedDatabase } from "../../src/document/unmerged.ts";
+import { SCHEMAS } from "../../src/storage/private-databases.ts";
 import { outbox } from "../../src/outbox.ts";
 import { Wire, openConnected, startClient, storedText, textOf } from "../clients.ts";
 
@@ -53,7 +54,7 @@ function textIn({ value }) {
 
 /** The unmerged content that a reload would find. */
 async function storedTexts({ storage }) {
-  const updates = await storage.visit(unmergedDatabase(storage), UNMERGED_SCHEMA, ({ unmerged }) => unmerged.getAll());
+  const updates = await storage.visit(unmergedDatabase(storage), SCHEMAS.unmerged, ({ unmerged }) => unmerged.getAll());
   return updates.map(({ update }) => textIn({ value: update }));
 }
 
@@ -241,7 +242,7 @@ describe("a document that has ended", () => {
 
   it("[WEB362] makes the outbox unsaved with an edit after a logout in another tab", async () => {
     const { options, note, box } = await startSaved();
-    await startClient(options).logout();
+    await startClient(options).logout({ discard: true });
     await until(() => note.state.readOnly);
     const listener = vi.fn<() => void>();
     box.subscribe(listener);
@@ -415,7 +416,7 @@ describe("a silent Y.Doc", () => {
     type(note, "unsent");
     await until(() => note.state.storage === "ready");
     before.close();
-    await before.storage.visit(unmergedDatabase(before.storage), UNMERGED_SCHEMA, ({ unmerged }) =>
+    await before.storage.visit(unmergedDatabase(before.storage), SCHEMAS.unmerged, ({ unmerged }) =>
       unmerged.put(null, "1"),
     );
     const box = outbox(startClient({ peers: [peer.url], offline }));

@@ -149,10 +149,10 @@ async function logOut({ device, page }) {
   const pages = device.pages.filter((one) => one.user === user);
   for (const one of pages) one.isEnded = true;
   device.ledger.excuse((change) => change.user === user)();
-  let outcome = await device.outcome("the logout", page, page.client.logout());
+  let outcome = await device.outcome("the logout", page, page.client.logout({ discard: true }));
   if (outcome?.status === "rejected") {
     device.healStorage();
-    outcome = await device.outcome("the logout", page, page.client.logout());
+    outcome = await device.outcome("the logout", page, page.client.logout({ discard: true }));
   }
   if (outcome?.status === "rejected") throw outcome.reason;
   await device.until("a page does not hear of the logout", () =>

@@ -94,13 +94,6 @@ it("[ATT12] a pending file finds its document, whatever happened to the name mea
   await peer.erase("erased");
   wire.mode = "up";
   const second = visit();
-  await until(
-    () =>
-      uploads(second)
-        .state.pending.map(({ name }) => name)
-        .join() === "recreated",
-  );
-  second.open("recreated");
   await uploads(second).saved();
   const homes = {
     ...Object.fromEntries(Object.keys(ids).map((name) => [name, `${name}-2`])),

@@ -1,6 +1,4 @@
 /** The outbox reports a file whose record may never come, as after a form that the user has abandoned. */
-import { readFileSync } from "node:fs";
-import { compileFunction } from "node:vm";
 import { expect, it, vi } from "vitest";
 import { idsOf } from "@yarrow/core/test/features/files/helpers.ts";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
@@ -62,39 +60,6 @@ it.each(["is new", "was deleted", "was erased"])(
     expect(await idsOf(peer, NAME)).toEqual(expect.arrayContaining(ids));
   },
 );
-
-/** Runs the guide's logout for a user who gives this answer. */
-async function expectLogoutToAsk(client, agrees) {
-  const guide = readFileSync(new URL("../../../../docs/guides/offline.md", import.meta.url), "utf8");
-  const [source] = /^async function leave[^]*?^}/m.exec(guide);
-  const [logout, warn, confirm] = [vi.spyOn(client, "logout"), vi.fn<() => void>(), vi.fn<() => boolean>(() => agrees)];
-  const leave = compileFunction(`${source}; return leave();`, ["client", "box", "confirm", "warn"]);
-  await leave(client, outbox(client), confirm, warn);
-  expect(confirm).toHaveBeenCalledExactlyOnceWith(expect.stringContaining(NAME));
-  expect(logout).toHaveBeenCalledTimes(agrees ? 1 : 0);
-  expect(warn).toHaveBeenCalledTimes(agrees ? 0 : 1);
-}
-
-it.each([true, false])(
-  "[ATT360] the guide's logout asks about a waiting file, and the user says %s",
-  async (agrees) => {
-    const { client } = await loadPumps([await startPeer({ authorize, query: false })], {
-      offline: crypto.randomUUID(),
-    });
-    addOldFile(client);
-    await expectLogoutToAsk(client, agrees);
-  },
-);
-
-it("the guide's logout asks about the photo of a deleted draft", async () => {
-  const peer = await startPeer({ authorize, query: false });
-  const { client, pumps } = await loadPumps([peer], { offline: crypto.randomUUID() });
-  const box = outbox(client);
-  const id = addFile(client, NAME, photo);
-  await Promise.all([pumps.patch(NAME, { photos: { [id]: true } }), pumps.delete(NAME)]);
-  await until(() => box.state.items[0]?.error?.code === "deleted");
-  await expectLogoutToAsk(client, true);
-});
 
 it.each(["record", "document"])("[ATT360] an old file never has an error while its %s is on the way", async (kind) => {
   const validate = { "pumps/": ({ after }) => (after?.data?.price > 100 ? "Too expensive" : undefined) };

@@ -3,7 +3,6 @@ import { randomUUID } from "node:crypto";
 import { expect, it, vi } from "vitest";
 import { LONG } from "@yarrow/testing/rounds";
 import { collection } from "../../src/collection.ts";
-import { sendOfflineEdits } from "../../src/extras.ts";
 import { addFile, uploads } from "../../src/files.ts";
 import { outbox } from "../../src/outbox.ts";
 import { put, stored } from "../collection/collections.ts";
@@ -81,13 +80,17 @@ it("[WEB60] the outbox takes over the work of a tab that closes", LONG, async ()
   expect(await arrived()).toEqual(ARRIVED);
 });
 
-it("[WEB60] sendOfflineEdits resolves offline, and later sends every kind", LONG, async () => {
+it("[WEB700] without an outbox, each kind is sent from the first use of its entry point", LONG, async () => {
   const device = await startDevice();
   const first = device.visit();
   const arrived = await workOffline(device, first);
   first.close();
-  await sendOfflineEdits(device.visit());
   device.wire.mode = "up";
+  const client = device.visit();
+  await expect.poll(arrived).toEqual({ document: true, record: false, deletion: false, file: false });
+  collection(client, "others/");
+  await expect.poll(arrived).toEqual({ ...ARRIVED, file: false });
+  uploads(client);
   await expect.poll(arrived).toEqual(ARRIVED);
 });
 

@@ -34,7 +34,7 @@ async function type(client, name, text) {
 async function startBrowser({ isMarkStale = false } = {}) {
   // With this id, no two of the copies share a mark.
   const device = await startDevice(browserStorage, "ann");
-  await CURRENT.connect({ peers: [], offline: "ann" }).logout();
+  await CURRENT.connect({ peers: [], offline: "ann" }).logout({ discard: true });
   const first = device.openPage(CURRENT).client;
   for (const name of NAMES) await (await type(first, name, "saved")).saved();
   first.close();
@@ -74,16 +74,12 @@ it("[WEB191] the outbox sends the unsent document and is loaded before it reads 
   await until(() => box.state.saved);
 });
 
-it("[WEB191] sendOfflineEdits sends the unsent document first, and resolves after the others", async () => {
+it("[WEB191] a client without an outbox sends the unsent document first", async () => {
   const device = await startBrowser();
-  const { client, release, opened } = openHeld(device, ["a", "b", "c"]);
-  const resolved = vi.fn<() => void>();
-  const sent = CURRENT.sendOfflineEdits(client).then(resolved);
+  const { release, opened } = openHeld(device, ["a", "b", "c"]);
   await expect.poll(() => storedText(device.peer, "z")).toBe("unsaved");
   expect(opened[0]).toBe("z");
-  expect(resolved).not.toHaveBeenCalled();
   release();
-  await sent;
 });
 
 it("[WEB191] loaded waits for copies without marks, but only in the first page", async () => {
@@ -110,7 +106,7 @@ it("[WEB191] an edit removes the mark that an earlier transaction is about to se
   ]);
   const seemSaved = NAMES.filter((name) => browserStorage.seemsSettled(client.offline + name));
   expect(seemSaved).toEqual(["b", "c"]);
-  await client.logout();
+  await client.logout({ discard: true });
   expect(marks).toEqual(new Map());
 });
 
@@ -147,9 +143,20 @@ describe("an edit in a copy that seems saved", () => {
     documents.close();
   });
 
-  it("[WEB191] is sent by sendOfflineEdits", async () => {
+  it.each([false, true])("[WEB191] is sent without an outbox, or after one has closed: %s", async (hasOutbox) => {
     const device = await startBrowser({ isMarkStale: true });
-    await CURRENT.sendOfflineEdits(device.openPage(CURRENT).client);
+    const { client, release } = openHeld(device, ["a"]);
+    if (hasOutbox) {
+      const box = CURRENT.outbox(client);
+      await until(() => box.state.loaded);
+      box.close();
+    }
+    release();
     await expect.poll(() => storedText(device.peer, "z")).toBe("unsaved");
+  });
+
+  it("[WEB701] keeps a logout from deleting the store", async () => {
+    await startBrowser({ isMarkStale: true });
+    await expect(CURRENT.connect({ peers: [], offline: "ann" }).logout()).rejects.toMatchObject({ code: "unsaved" });
   });
 });

@@ -238,7 +238,7 @@ export const FAULT_STEPS = {
     const { device } = tab;
     tab.log("logs out");
     world.ledger.giveUp(device);
-    const outcome = await world.outcome(tab, tab.client.logout());
+    const outcome = await world.outcome(tab, tab.client.logout({ discard: true }));
     await pass(1_000);
     const [left] = outcome === "fulfilled" ? device.storedWords() : [];
     if (left) world.report("logout", "", `the store of ${device.user} still has ${left}`);

@@ -122,7 +122,7 @@ it("[NAT4, NAT5] a logout closes the user's clients and removes their text, but 
   await work(elsewhere, "kept");
   expect(bytesOnDisk(file).includes("secret")).toBe(true);
   const heard = new Promise((resolve) => annToo.on("logout", resolve));
-  await ann.logout();
+  await ann.logout({ discard: true });
   expect(bytesOnDisk(file).includes("secret")).toBe(false);
   await heard;
   await storage.idle();

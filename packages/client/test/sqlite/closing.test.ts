@@ -63,7 +63,7 @@ describe("an edit before the close", () => {
   });
 
   it.each([
-    ["a logout", (client, note) => (textOf(note).insert(0, "a"), client.logout())],
+    ["a logout", (client, note) => (textOf(note).insert(0, "a"), client.logout({ discard: true }))],
     ["a close without an edit", (client) => client.close()],
   ])("[WEB313] %s leaves no database, and is no failure", async (_, end) => {
     const { storage, visit } = startDevice();
@@ -137,7 +137,7 @@ describe("a write that fails after the close", () => {
     textOf(note).insert(0, "a");
     client.close();
     await until(() => note.state.storage === "failed");
-    await client.logout();
+    await client.logout({ discard: true });
     await expect(storage.idle()).resolves.toBeUndefined();
   });
 });

@@ -3,7 +3,6 @@ import { serialize } from "node:v8";
 import { onTestFinished, vi } from "vitest";
 import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
-import { sendOfflineEdits } from "../../src/extras.ts";
 import { connect } from "../../src/index.ts";
 import { forget, outbox } from "../../src/outbox.ts";
 import { UserStorage, privateDatabase } from "../../src/storage/user-storage.ts";
@@ -12,7 +11,7 @@ import { authorize } from "../collection/collections.ts";
 import { loadPrevious } from "../previous-release.ts";
 
 export const DAY_MS = 86_400_000;
-export const CURRENT = { connect, collection, outbox, forget, sendOfflineEdits };
+export const CURRENT = { connect, collection, outbox, forget };
 export const PREVIOUS = loadPrevious();
 
 export async function startDevice(backend, offline = crypto.randomUUID()) {

@@ -42,7 +42,7 @@ describe.each(BACKENDS.slice(0, 2))("[WEB103] a logout on %s", (_, create) => {
     const [backend, ann, bob] = [create(), randomUUID(), randomUUID()];
     const [first, second] = [await login(ann, backend), await login(ann, backend), await login(bob, backend)];
     const seen = new Promise((resolve) => second.client.on("logout", () => resolve(copiesOf(ann, backend))));
-    const done = first.client.logout();
+    const done = first.client.logout({ discard: true });
     // The other client has not heard of it yet.
     second.client.open("another");
     await done;
@@ -61,7 +61,7 @@ describe.each(BACKENDS.slice(0, 2))("[WEB103] a logout on %s", (_, create) => {
     const client = startClient({ peers: [], offline, storage: backend });
     client.open("note");
     await reached.promise;
-    const done = client.logout();
+    const done = client.logout({ discard: true });
     gate.resolve();
     await done;
     delete faults.list;
@@ -73,10 +73,13 @@ it.each(["list", "delete"])("[WEB104] a logout whose %s fails rejects, and can b
   const [{ backend, faults }, offline] = [faulty(), randomUUID()];
   const { client, note, loggedOut } = await login(offline, backend);
   faults[kind] = fail;
-  await expect(client.logout()).rejects.toMatchObject({ code: "storage", cause: { message: "the disk is broken" } });
+  await expect(client.logout({ discard: true })).rejects.toMatchObject({
+    code: "storage",
+    cause: { message: "the disk is broken" },
+  });
   expect([note.state.connection, loggedOut.mock.calls.length]).toEqual(["closed", 1]);
   delete faults[kind];
-  await client.logout();
+  await client.logout({ discard: true });
   expect(await copiesOf(offline)).toEqual([]);
 });
 
@@ -89,7 +92,7 @@ it("[WEB104] a logout whose page was frozen before it could delete leaves the ne
     await login(offline);
     return list();
   };
-  await expect(client.logout()).rejects.toMatchObject({ code: "storage" });
+  await expect(client.logout({ discard: true })).rejects.toMatchObject({ code: "storage" });
   expect(await copiesOf(offline)).toEqual(["note"]);
 });
 
@@ -99,7 +102,7 @@ describe("[WEB103] a page that has missed a logout", () => {
   it("creates no database", async () => {
     const [{ items }, offline] = [actAsPage(), randomUUID()];
     const { client } = await login(offline, cached());
-    await (await login(offline)).client.logout();
+    await (await login(offline)).client.logout({ discard: true });
     const late = client.open("late");
     await until(() => late.state.storage !== "loading");
     expect(await copiesOf(offline)).toEqual([]);
@@ -109,7 +112,7 @@ describe("[WEB103] a page that has missed a logout", () => {
   it.each(["pageshow", "visibilitychange"])("closes at %s, and leaves the next login alone", async (event) => {
     const [{ fire }, offline] = [actAsPage(), randomUUID()];
     const late = await login(offline, cached());
-    await (await login(offline)).client.logout();
+    await (await login(offline)).client.logout({ discard: true });
     const next = await login(offline);
     fire(event);
     expect(late.note.state.connection).toBe("closed");
@@ -123,14 +126,14 @@ describe("[WEB103] a page that has missed a logout", () => {
 
   it("learns of it although the application has cleared localStorage, which alone is no logout", async () => {
     const [{ items, fire }, offline] = [actAsPage(), randomUUID()];
-    await (await login(offline)).client.logout();
+    await (await login(offline)).client.logout({ discard: true });
     const late = await login(offline, cached());
     items.clear();
     fire("pageshow");
     fire("pagehide");
     fire("pageshow");
     expect(late.client.isClosed).toBe(false);
-    await (await login(offline)).client.logout();
+    await (await login(offline)).client.logout({ discard: true });
     items.clear();
     fire("pagehide");
     fire("pageshow");

@@ -5,7 +5,6 @@
 import { randomUUID } from "node:crypto";
 import { expect, it } from "vitest";
 import { IS_FULL_RUN, LONG } from "@yarrow/testing/rounds";
-import { sendOfflineEdits } from "@yarrow/client/extras";
 import { Wire, keptTexts, startClient, storedText, textOf } from "@yarrow/client/test/clients.ts";
 import { useIndexedDb } from "../indexed-db.ts";
 import { startPeer, until } from "../peers.ts";
@@ -175,7 +174,6 @@ it.each(SEEDS)(
     for (const laptop of laptops) {
       laptop.wire.mode = "up";
       laptop.reload();
-      await sendOfflineEdits(laptop.tabs[0]);
     }
     const message = `${world.log.join("\n")}\nReplay with SEED=${seed}`;
     await expect.poll(() => world.faults(), { message }).toEqual([]);

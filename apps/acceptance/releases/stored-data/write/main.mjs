@@ -219,7 +219,7 @@ async function interruptLogout() {
   const client = connect({ peers: [line.url], token: "bob", offline: "bob", storage: sqlite.sqliteStorage(untilDrop) });
   await collection(client, "diary/").patch("diary/1", { text: "Bob's diary" });
   // It times out if the rest of this program takes long.
-  client.logout().catch(() => {});
+  client.logout({ discard: true }).catch(() => {});
   await interrupted.promise;
 }
 

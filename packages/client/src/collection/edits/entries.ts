@@ -8,6 +8,7 @@
  */
 import type { KeyRange, ObjectStore } from "../../storage/backend.ts";
 import type { Connection } from "../../storage/connection.ts";
+import { QUEUE_HEAD as HEAD } from "../../storage/private-databases.ts";
 import { QUEUE_SOURCES_MAX } from "../../wire/collection-limits.ts";
 import type { Environment } from "../environment.ts";
 import { NOTHING, damage } from "../model/pending.ts";
@@ -41,7 +42,6 @@ interface Entry {
   readonly pending: Pending;
 }
 
-const HEAD = 0;
 const NAMES: KeyRange = ["", []];
 const NO_HEAD: Head = { epoch: "", version: 0, done: [] };
 const REMOVED: Entry = { version: 0, pending: NOTHING };
