@@ -2,33 +2,27 @@
  * Records a period in which the system clock ran ahead. It is one value in `meta`, written when the error is detected
  * and again when it has passed.
  */
-import type { Command, Connection, Query } from "../connections/connection.ts";
+import type { Connection } from "../connections/connection.ts";
 
 const KEY = "clock_gap";
 
 export class ClockGapRow {
   readonly #connection: Connection;
-  readonly #read: Query<[value: string]>;
-  readonly #write: Command;
 
   constructor(connection: Connection) {
     this.#connection = connection;
-    this.#read = connection.query(`SELECT value FROM meta WHERE key = '${KEY}'`);
-    this.#write = connection.command(
-      `INSERT INTO meta (key, value) VALUES ('${KEY}', ?) ON CONFLICT DO UPDATE SET value = excluded.value`,
-    );
   }
 
   /** Undefined if no gap is stored or the value is unreadable. Arrival times are then taken at face value. */
   read(): ClockGap | undefined {
-    const numbers = (this.#read.get()?.[0] ?? "").split(" ").map(Number);
+    const numbers = (this.#connection.meta.read(KEY) ?? "").split(" ").map(Number);
     const [fromMs = NaN, sinceMs = NaN, aheadMs = NaN, untilMs = NaN] = numbers;
     if (numbers.length !== 4 || !numbers.every((ms) => Number.isSafeInteger(ms) && ms >= 0)) return undefined;
     return { fromMs, sinceMs, aheadMs, untilMs: untilMs === 0 ? undefined : untilMs };
   }
 
   write({ fromMs, sinceMs, aheadMs, untilMs = 0 }: ClockGap): void {
-    this.#connection.transaction(() => this.#write.run(`${fromMs} ${sinceMs} ${aheadMs} ${untilMs}`));
+    this.#connection.transaction(() => this.#connection.meta.write(KEY, `${fromMs} ${sinceMs} ${aheadMs} ${untilMs}`));
   }
 }
 

@@ -27,7 +27,7 @@ export class FollowedMark {
   }
 
   read(): Followed {
-    const stored = this.#connection.query<[string]>("SELECT value FROM meta WHERE key = ?").get(KEY)?.[0];
+    const stored = this.#connection.meta.read(KEY);
     const [, followsAfter, after, through, recentMs] = FORMAT.exec(stored ?? "") ?? [];
     return {
       followsAfter: followsAfter === undefined ? undefined : Number(followsAfter),
@@ -42,9 +42,6 @@ export class FollowedMark {
   write({ followsAfter, inherited }: Followed): void {
     const rows = inherited === undefined ? [] : [inherited.after, inherited.through, inherited.recentMs];
     const value = [followsAfter ?? "", ...rows].join(",");
-    const write = this.#connection.command(
-      "INSERT INTO meta (key, value) VALUES (?, ?) ON CONFLICT DO UPDATE SET value = excluded.value",
-    );
-    this.#connection.writeWithNext(() => void write.run(KEY, value));
+    this.#connection.writeWithNext(() => this.#connection.meta.write(KEY, value));
   }
 }

@@ -13,7 +13,7 @@ export class KeepDeletedMark {
 
   constructor(connection: Connection) {
     this.#connection = connection;
-    const stored = connection.query<[string]>(`SELECT value FROM meta WHERE key = '${KEY}'`).get()?.[0];
+    const stored = connection.meta.read(KEY);
     this.#state = stored === undefined ? "never" : stored === "now" ? "now" : "formerly";
   }
 
@@ -24,9 +24,6 @@ export class KeepDeletedMark {
   record(enabled: boolean): void {
     if (enabled === (this.#state === "now")) return;
     this.#state = enabled ? "now" : "formerly";
-    const write = this.#connection.command(
-      `INSERT INTO meta (key, value) VALUES ('${KEY}', ?) ON CONFLICT DO UPDATE SET value = excluded.value`,
-    );
-    this.#connection.writeWithNext(() => write.run(this.#state));
+    this.#connection.writeWithNext(() => this.#connection.meta.write(KEY, this.#state));
   }
 }

@@ -18,17 +18,14 @@ export class LogMark {
   }
 
   read(): ArrivalSequence | undefined {
-    const stored = this.#connection.query<[string]>("SELECT value FROM meta WHERE key = ?").get(this.#key)?.[0];
+    const stored = this.#connection.meta.read(this.#key);
     return /^[0-9]{1,15}$/.test(stored ?? "") ? Number(stored) : undefined;
   }
 
   /** Stores the position with the next transaction, which saves a sync. */
   write(sequence: ArrivalSequence): void {
-    const write = this.#connection.command(
-      "INSERT INTO meta (key, value) VALUES (?, ?) ON CONFLICT DO UPDATE SET value = excluded.value",
-    );
     this.#connection.writeWithNext(() => {
-      write.run(this.#key, String(sequence));
+      this.#connection.meta.write(this.#key, String(sequence));
       if (COPIED_KEYS.includes(this.#key)) this.#connection.metaCopy?.outdate();
     });
   }

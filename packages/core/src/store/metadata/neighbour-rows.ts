@@ -9,7 +9,6 @@ import type { Connection } from "../connections/connection.ts";
 const PREFIX = "neighbour:";
 const NOTED = `${PREFIX}noted`;
 const READ = `SELECT key, value FROM meta WHERE key GLOB '${PREFIX}*'`;
-const WRITE = "INSERT INTO meta (key, value) VALUES (?, ?) ON CONFLICT DO UPDATE SET value = excluded.value";
 
 export class NeighbourRows implements NeighbourStore {
   readonly #connection: Connection;
@@ -27,12 +26,11 @@ export class NeighbourRows implements NeighbourStore {
   write(changes: ReadonlyMap<PeerId, Neighbour | undefined>, now: number): void {
     const connection = this.#connection;
     connection.transaction(() => {
-      const write = connection.command(WRITE);
       for (const [peerId, neighbour] of changes) {
-        if (neighbour === undefined) connection.command("DELETE FROM meta WHERE key = ?").run(PREFIX + peerId);
-        else write.run(PREFIX + peerId, JSON.stringify(neighbour));
+        if (neighbour === undefined) connection.meta.delete(PREFIX + peerId);
+        else connection.meta.write(PREFIX + peerId, JSON.stringify(neighbour));
       }
-      write.run(NOTED, String(Math.floor(now)));
+      connection.meta.write(NOTED, String(Math.floor(now)));
     });
   }
 }

@@ -14,16 +14,13 @@ export class OtherWritersRow implements OtherWritersStore {
   }
 
   read(): AwaitedWriters | undefined {
-    const stored = this.#connection.query<[string]>("SELECT value FROM meta WHERE key = ?").get(KEY)?.[0];
+    const stored = this.#connection.meta.read(KEY);
     if (stored === undefined) return undefined;
     return new Map(Array.from(stored.matchAll(ENTRY), ([, id, through]) => [id as PeerId, Number(through)]));
   }
 
   write(awaited: AwaitedWriters): void {
     const value = Array.from(awaited, ([id, through]) => `${id}:${through}`).join(",");
-    const write = this.#connection.command(
-      "INSERT INTO meta (key, value) VALUES (?, ?) ON CONFLICT DO UPDATE SET value = excluded.value",
-    );
-    this.#connection.writeWithNext(() => void write.run(KEY, value));
+    this.#connection.writeWithNext(() => this.#connection.meta.write(KEY, value));
   }
 }

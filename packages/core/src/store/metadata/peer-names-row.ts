@@ -15,7 +15,7 @@ export class PeerNamesRow {
 
   /** Empty if the value is damaged. */
   read(): NamedPeer[] {
-    const stored = this.#connection.query<[string]>(`SELECT value FROM meta WHERE key = '${KEY}'`).get()?.[0];
+    const stored = this.#connection.meta.read(KEY);
     try {
       return Object.entries(JSON.parse(stored ?? "{}") as Record<PeerId, string>) as [PeerId, string][];
     } catch {
@@ -26,8 +26,7 @@ export class PeerNamesRow {
   /** Stores the names with the engine's next step. A failure loses only labels, and the engine reports its cause. */
   write(names: readonly NamedPeer[]): void {
     const connection = this.#connection;
-    const sql = `INSERT INTO meta (key, value) VALUES ('${KEY}', ?) ON CONFLICT DO UPDATE SET value = excluded.value`;
     const value = JSON.stringify(Object.fromEntries(names));
-    connection.syncs.write(() => connection.transaction(() => connection.command(sql).run(value))).catch(() => {});
+    connection.syncs.write(() => connection.transaction(() => connection.meta.write(KEY, value))).catch(() => {});
   }
 }

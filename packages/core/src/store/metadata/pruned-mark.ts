@@ -4,7 +4,7 @@
  * transaction that removes the rows.
  */
 import type { ArrivalSequence } from "@yarrow/replica";
-import type { Command, Connection } from "../connections/connection.ts";
+import type { Connection } from "../connections/connection.ts";
 import { FenceChanges } from "./fence-changes.ts";
 
 const SEQUENCE_KEY = "pruned_through";
@@ -12,7 +12,6 @@ const ARRIVED_KEY = "pruned_through_ms";
 
 export class PrunedMark {
   readonly #connection: Connection;
-  readonly #write: Command;
   #sequence: ArrivalSequence;
   #arrivedMs: number;
   /** The values at the start of the transaction. */
@@ -20,9 +19,6 @@ export class PrunedMark {
 
   constructor(connection: Connection) {
     this.#connection = connection;
-    this.#write = connection.command(
-      "INSERT INTO meta (key, value) VALUES (?, ?) ON CONFLICT DO UPDATE SET value = excluded.value",
-    );
     // If the value is unreadable, assume that anything up to now may have been pruned.
     this.#sequence = this.#read(SEQUENCE_KEY, "0") ?? connection.totals.sequence;
     this.#arrivedMs = this.#read(ARRIVED_KEY, this.#sequence === 0 ? "0" : "") ?? this.#guessArrival();
@@ -31,10 +27,10 @@ export class PrunedMark {
       begun: () => (this.#before = { sequence: this.#sequence, arrivedMs: this.#arrivedMs }),
       beforeCommit: () => {
         if (this.#sequence !== this.#before.sequence) {
-          this.#write.run(SEQUENCE_KEY, String(this.#sequence));
+          connection.meta.write(SEQUENCE_KEY, String(this.#sequence));
           new FenceChanges(connection).pruneThrough(this.#sequence);
         }
-        if (this.#arrivedMs !== this.#before.arrivedMs) this.#write.run(ARRIVED_KEY, String(this.#arrivedMs));
+        if (this.#arrivedMs !== this.#before.arrivedMs) connection.meta.write(ARRIVED_KEY, String(this.#arrivedMs));
       },
       rolledBack: () => {
         this.#sequence = this.#before.sequence;
@@ -58,7 +54,7 @@ export class PrunedMark {
   }
 
   #read(key: string, absent: string): number | undefined {
-    const stored = this.#connection.query<[value: string]>("SELECT value FROM meta WHERE key = ?").get(key)?.[0];
+    const stored = this.#connection.meta.read(key);
     return /^[0-9]{1,15}$/.test(stored ?? absent) ? Number(stored ?? absent) : undefined;
   }
 

@@ -19,7 +19,7 @@ export class RefillMark {
 
   /** Undefined if the cluster was not created here, or the value is damaged. */
   read(clusterId: ClusterId | undefined): readonly Refill[] | undefined {
-    const stored = this.#connection.query<[string]>(`SELECT value FROM meta WHERE key = '${KEY}'`).get()?.[0];
+    const stored = this.#connection.meta.read(KEY);
     try {
       const [owner, ...refills] = JSON.parse(stored ?? "") as [ClusterId, ...Refill[]];
       return owner === clusterId ? refills : undefined;
@@ -30,7 +30,6 @@ export class RefillMark {
 
   write(clusterId: ClusterId, refills: readonly Refill[]): void {
     const connection = this.#connection;
-    const sql = `INSERT INTO meta (key, value) VALUES ('${KEY}', ?) ON CONFLICT DO UPDATE SET value = excluded.value`;
-    connection.transaction(() => connection.command(sql).run(JSON.stringify([clusterId, ...refills])));
+    connection.transaction(() => connection.meta.write(KEY, JSON.stringify([clusterId, ...refills])));
   }
 }

@@ -14,7 +14,7 @@ export class ScrubMarkRow {
 
   /** Undefined if none is stored or the value is unreadable. */
   read(): ScrubMark | undefined {
-    const stored = this.#connection.query<[string]>("SELECT value FROM meta WHERE key = ?").get(KEY)?.[0] ?? "";
+    const stored = this.#connection.meta.read(KEY) ?? "";
     const [, began, stage, after = ""] =
       /^(\d{1,15})(?: (documents|log|snapshots) ([0-9a-f]{0,16}))?$/.exec(stored) ?? [];
     if (began === undefined) return undefined;
@@ -26,8 +26,6 @@ export class ScrubMarkRow {
 
   write({ beganMs, position }: ScrubMark): void {
     const value = position === undefined ? String(beganMs) : `${beganMs} ${position.stage} ${position.after}`;
-    this.#connection
-      .command("INSERT INTO meta (key, value) VALUES (?, ?) ON CONFLICT DO UPDATE SET value = excluded.value")
-      .run(KEY, value);
+    this.#connection.meta.write(KEY, value);
   }
 }

@@ -19,7 +19,7 @@ export class SettingsRows {
   }
 
   read(): StoredSettings {
-    const historyMs = Number(this.#value(KEYS.historyMs));
+    const historyMs = Number(this.#connection.meta.read(KEYS.historyMs));
     return {
       historyMs: historyMs >= 0 ? historyMs : undefined,
       authors: this.#flag(KEYS.authors),
@@ -29,14 +29,11 @@ export class SettingsRows {
 
   /** Stores the members that are defined, with the next transaction. */
   write(settings: StoredSettings): void {
-    const write = this.#connection.command(
-      "INSERT INTO meta (key, value) VALUES (?, ?) ON CONFLICT DO UPDATE SET value = excluded.value",
-    );
     for (const [name, key] of Object.entries(KEYS)) {
       const value = settings[name as keyof StoredSettings]?.toString();
-      if (value === undefined || value === this.#value(key)) continue;
+      if (value === undefined || value === this.#connection.meta.read(key)) continue;
       this.#connection.writeWithNext(() => {
-        write.run(key, value);
+        this.#connection.meta.write(key, value);
         this.#connection.metaCopy?.outdate();
       });
     }
@@ -44,11 +41,7 @@ export class SettingsRows {
 
   /** A damaged value counts as true, which neither loses nor exposes data. */
   #flag(key: string): boolean | undefined {
-    const value = this.#value(key);
+    const value = this.#connection.meta.read(key);
     return value === undefined ? undefined : value !== "false";
-  }
-
-  #value(key: string): string | undefined {
-    return this.#connection.query<[string]>("SELECT value FROM meta WHERE key = ?").get(key)?.[0];
   }
 }

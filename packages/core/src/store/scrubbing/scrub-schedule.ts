@@ -6,7 +6,7 @@
 import fs from "node:fs";
 import { promisify } from "node:util";
 import { StoreFullError } from "@yarrow/replica";
-import type { Command, Connection } from "../connections/connection.ts";
+import type { Connection } from "../connections/connection.ts";
 import { FreeSpaceScrubber, pagesOfLog } from "./free-space-scrub.ts";
 import type { FreePages, PageNumber } from "./free-space-scrub.ts";
 import { sideSync } from "../durability/sync-pool.ts";
@@ -31,7 +31,6 @@ export class ScrubSchedule {
   /** Whether scrubbing is due because of an erasure. */
   isErasing: boolean;
   readonly #connection: Connection;
-  readonly #write: Command;
   /** The page at which to resume. Undefined once the end of the file is reached. */
   #from: PageNumber | undefined;
   #isDue = false;
@@ -46,13 +45,10 @@ export class ScrubSchedule {
 
   constructor(connection: Connection) {
     this.#connection = connection;
-    this.#write = connection.command(
-      `INSERT INTO meta (key, value) VALUES ('${KEY}', ?) ON CONFLICT DO UPDATE SET value = excluded.value`,
-    );
-    const mark = connection.query<[string]>(`SELECT value FROM meta WHERE key = '${KEY}'`).get();
+    const mark = connection.meta.read(KEY);
     this.#isMarked = mark !== undefined;
-    this.isErasing = mark?.[0] === DUE;
-    if (this.isErasing || mark?.[0] === DUE_AFTER_REPAIR) this.restart();
+    this.isErasing = mark === DUE;
+    if (this.isErasing || mark === DUE_AFTER_REPAIR) this.restart();
   }
 
   get isDue(): boolean {
@@ -65,13 +61,13 @@ export class ScrubSchedule {
 
   /** Records that no erased data remains. */
   markDone(): void {
-    this.#write.run(WIPED);
+    this.#connection.meta.write(KEY, WIPED);
     this.#isMarked = true;
   }
 
   /** Records that the open transaction erases data. */
   begin(): void {
-    this.#write.run(DUE);
+    this.#connection.meta.write(KEY, DUE);
     this.isErasing = true;
     this.#isMarked = true;
     this.restart();

@@ -4,21 +4,15 @@
  * value in `meta`, and a clean shutdown clears it.
  */
 import type { BootRow } from "@yarrow/replica";
-import type { Command, Connection, Query } from "../connections/connection.ts";
+import type { Connection } from "../connections/connection.ts";
 
 const KEY = "open";
 
 export class OpenMark {
-  readonly #read: Query<[epoch: string]>;
-  readonly #write: Command;
-  readonly #clear: Command;
+  readonly #connection: Connection;
 
   constructor(connection: Connection) {
-    this.#read = connection.query(`SELECT value FROM meta WHERE key = '${KEY}'`);
-    this.#write = connection.command(
-      `INSERT INTO meta (key, value) VALUES ('${KEY}', ?) ON CONFLICT DO UPDATE SET value = excluded.value`,
-    );
-    this.#clear = connection.command(`DELETE FROM meta WHERE key = '${KEY}'`);
+    this.#connection = connection;
   }
 
   /**
@@ -27,14 +21,14 @@ export class OpenMark {
    */
   standsFor(boots: readonly BootRow[]): boolean {
     const last = boots.at(-1);
-    return last !== undefined && this.#read.get()?.[0] === last.epoch;
+    return last !== undefined && this.#connection.meta.read(KEY) === last.epoch;
   }
 
   write({ epoch }: BootRow): void {
-    this.#write.run(epoch);
+    this.#connection.meta.write(KEY, epoch);
   }
 
   clear(): void {
-    this.#clear.run();
+    this.#connection.meta.delete(KEY);
   }
 }

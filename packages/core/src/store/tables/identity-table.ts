@@ -29,9 +29,6 @@ interface Remembered {
 
 export class IdentityTable {
   readonly #connection: Connection;
-  readonly #readMeta: Query<[value: string]>;
-  readonly #writeMeta: Command;
-  readonly #deleteMeta: Command;
   readonly #listAddresses: Query<[peerId: string, seenMs: number, checksum: number, urls: Buffer]>;
   readonly #writeAddress: Command;
   readonly #deleteAddress: Command;
@@ -48,11 +45,6 @@ export class IdentityTable {
 
   constructor(connection: Connection) {
     this.#connection = connection;
-    this.#readMeta = connection.query("SELECT value FROM meta WHERE key = ?");
-    this.#writeMeta = connection.command(
-      "INSERT INTO meta (key, value) VALUES (?, ?) ON CONFLICT DO UPDATE SET value = excluded.value",
-    );
-    this.#deleteMeta = connection.command("DELETE FROM meta WHERE key = ?");
     this.#listAddresses = connection.query(
       "SELECT peer_id, seen_ms, checksum, urls FROM peer_address ORDER BY peer_id",
     );
@@ -76,7 +68,7 @@ export class IdentityTable {
     const stored = this.#readSealed("peer_id", ID_PATTERN);
     if (stored !== undefined) return stored as PeerId;
     const minted = mintPeerId();
-    this.#connection.transaction(() => this.#writeMeta.run("peer_id", seal(minted)));
+    this.#connection.transaction(() => this.#connection.meta.write("peer_id", seal(minted)));
     return minted;
   }
 
@@ -86,7 +78,7 @@ export class IdentityTable {
    */
   renew(): PeerId {
     const minted = mintPeerId();
-    this.#writeMeta.run("peer_id", seal(minted));
+    this.#connection.meta.write("peer_id", seal(minted));
     this.#clearBoots.run();
     this.#forget();
     this.#forgetOthers.run();
@@ -101,7 +93,7 @@ export class IdentityTable {
 
   writeClusterId(id: ClusterId): void {
     this.#connection.metaCopy?.outdate();
-    this.#writeMeta.run("cluster_id", seal(id));
+    this.#connection.meta.write("cluster_id", seal(id));
     this.#forget();
   }
 
@@ -111,7 +103,7 @@ export class IdentityTable {
 
   writeRole(role: Role): void {
     this.#connection.metaCopy?.outdate();
-    this.#writeMeta.run("role", seal(role));
+    this.#connection.meta.write("role", seal(role));
   }
 
   readPhase(): Phase | undefined {
@@ -120,38 +112,38 @@ export class IdentityTable {
 
   writePhase(phase: Phase | undefined): void {
     this.#connection.metaCopy?.outdate();
-    if (phase === undefined) this.#deleteMeta.run("phase");
-    else this.#writeMeta.run("phase", seal(phase));
+    if (phase === undefined) this.#connection.meta.delete("phase");
+    else this.#connection.meta.write("phase", seal(phase));
   }
 
   readGaveUp(): boolean {
-    return this.#readMeta.get("gave_up") !== undefined;
+    return this.#connection.meta.read("gave_up") !== undefined;
   }
 
   writeGaveUp(gaveUp: boolean): void {
-    if (gaveUp) this.#writeMeta.run("gave_up", "1");
-    else this.#deleteMeta.run("gave_up");
+    if (gaveUp) this.#connection.meta.write("gave_up", "1");
+    else this.#connection.meta.delete("gave_up");
   }
 
   get isAccessControlled(): boolean {
-    return Number(this.#readMeta.get("schema_version")?.[0]) > ACCESS_CONTROLLED_OFFSET;
+    return Number(this.#connection.meta.read("schema_version")) > ACCESS_CONTROLLED_OFFSET;
   }
 
   markAccessControlled(): void {
     this.#connection.metaCopy?.outdate();
-    this.#writeMeta.run("schema_version", String(SCHEMA_NEWEST + ACCESS_CONTROLLED_OFFSET));
+    this.#connection.meta.write("schema_version", String(SCHEMA_NEWEST + ACCESS_CONTROLLED_OFFSET));
   }
 
   /** Returns no rows if the value is corrupt. They are learned again from other peers. */
   readHighWater(): HighWaterRow[] {
-    const text = unseal(this.#readMeta.get("standings")?.[0] ?? "", HIGH_WATER_PATTERN);
+    const text = unseal(this.#connection.meta.read("standings") ?? "", HIGH_WATER_PATTERN);
     const rows = JSON.parse(text ?? "[]") as readonly [PeerId, ArrivalSequence, number][];
     return rows.map(([peerId, sequence, seenMs]) => ({ peerId, sequence, seenMs }));
   }
 
   writeHighWater(rows: readonly HighWaterRow[]): void {
     const packed = rows.map(({ peerId, sequence, seenMs }) => [peerId, sequence, seenMs]);
-    this.#writeMeta.run("standings", seal(JSON.stringify(packed)));
+    this.#connection.meta.write("standings", seal(JSON.stringify(packed)));
   }
 
   /** Skips corrupt rows. Addresses are learned again from other peers. */
@@ -199,7 +191,7 @@ export class IdentityTable {
    * could link an isolated copy.
    */
   #readSealed(key: string, pattern: RegExp): string | undefined {
-    const value = this.#readMeta.get(key)?.[0];
+    const value = this.#connection.meta.read(key);
     if (value === undefined) return undefined;
     const text = unseal(value, pattern);
     if (text !== undefined) return text;
