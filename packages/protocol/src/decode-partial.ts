@@ -2,7 +2,7 @@
 import { decodeDifference, TYPE_CODES } from "./decode-body.ts";
 import type { DocumentHeader } from "./decode-fields.ts";
 import { documentHeader, flag } from "./decode-fields.ts";
-import { YarrowError } from "./error.ts";
+import { unlessInvalid } from "./unless-invalid.ts";
 import { BATCH_DOCUMENTS_MAX, DOCUMENT_BYTES_MAX, PRINCIPAL_BYTES_MAX, SEGMENTS_PER_MESSAGE_MAX } from "./limits.ts";
 import type { DocumentSummary } from "./message.ts";
 import { Reader } from "./reader.ts";
@@ -22,7 +22,7 @@ export interface PartialUpdate extends DocumentHeader {
 /** Only the last update can be incomplete. Reading stops at the first byte that is missing or malformed. */
 export function decodePartial(beginning: Uint8Array): PartialUpdate[] {
   const updates: PartialUpdate[] = [];
-  unlessMalformed(() => {
+  unlessInvalid(() => {
     for (const update of readUpdates(new Reader(beginning))) updates.push(update);
   });
   return updates;
@@ -34,8 +34,7 @@ export function beginsDemotionReply(beginning: Uint8Array): boolean {
   if (code !== TYPE_CODES.nodes && code !== TYPE_CODES.documents) return false;
   const reader = new Reader(beginning, 1);
   return (
-    unlessMalformed(() => reader.varUint() >= DEMOTION_ROUND_MIN && (code === TYPE_CODES.nodes || flag(reader))) ===
-    true
+    unlessInvalid(() => reader.varUint() >= DEMOTION_ROUND_MIN && (code === TYPE_CODES.nodes || flag(reader))) === true
   );
 }
 
@@ -60,7 +59,7 @@ function* readUpdates(reader: Reader): Generator<PartialUpdate> {
     for (let left = reader.count(0, BATCH_DOCUMENTS_MAX * 2); left > 0; left--) {
       const ahead = new Reader(reader.bytes, reader.position);
       const update = readUpdate(ahead, source, documentHeader(ahead), 0);
-      const difference = unlessMalformed(() => decodeDifference(reader));
+      const difference = unlessInvalid(() => decodeDifference(reader));
       // An update counts as incomplete until the summary after it has arrived, which says what its sender lacked.
       if (difference === undefined) {
         yield { ...update, bytes: update.bytes.subarray(0, update.total - 1) };
@@ -68,15 +67,6 @@ function* readUpdates(reader: Reader): Generator<PartialUpdate> {
       }
       yield { ...update, summary: difference.summary };
     }
-  }
-}
-
-function unlessMalformed<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch (error) {
-    if (error instanceof YarrowError) return undefined;
-    throw error;
   }
 }
 

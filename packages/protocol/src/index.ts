@@ -4,6 +4,7 @@ export type { ProblemPart } from "./problems.ts";
 export { isProblemPart, PROBLEMS } from "./problems.ts";
 export type { DisputedWord, YarrowErrorCode, YarrowErrorOptions } from "./error.ts";
 export { YarrowError, assert } from "./error.ts";
+export { unlessInvalid } from "./unless-invalid.ts";
 export {
   ADDRESSES_MAX,
   ADDRESS_BYTES_MAX,

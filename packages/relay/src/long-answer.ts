@@ -11,7 +11,7 @@
  * opening slower. And a tab that loads its offline copy during the transfer may be able to apply them too early. For
  * that reason the line is measured with padding, and not with a first part.
  */
-import { YarrowError } from "@yarrow/protocol";
+import { unlessInvalid } from "@yarrow/protocol";
 import { MERGED_LIMITS, WithheldUpdate, scanUpdate } from "@yarrow/replica";
 import { sharedClocks } from "@yarrow/replica/content";
 import type { RelayConfig } from "./relay-limits.ts";
@@ -74,6 +74,7 @@ export class LongAnswer {
 
   /** The client has repeated its SyncStep1. Returns whether this answer is one to that as well. */
   covers(stateVector: Uint8Array): boolean {
+    // The replica gets the same input, and it is the one to close the session.
     const clocks = unlessInvalid(() => sharedClocks(stateVector));
     if (clocks === undefined) return false;
     for (const [client, clock] of this.#knownClocks) if ((clocks.get(client) ?? 0) < clock) return false;
@@ -104,14 +105,4 @@ function clocksFor(update: Uint8Array, known: ReadonlyMap<number, number>): Map<
 
 function hasStructs(update: Uint8Array): boolean {
   return update[0] !== 0;
-}
-
-/** The replica gets the same input, and it is the one to close the session. */
-function unlessInvalid<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch (error) {
-    if (error instanceof YarrowError) return undefined;
-    throw error;
-  }
 }

@@ -11,12 +11,11 @@
  */
 import { createHash, randomBytes } from "node:crypto";
 import type { KeyObject } from "node:crypto";
-import { normalPeerAddress, Reader } from "@yarrow/protocol";
+import { normalPeerAddress, Reader, unlessInvalid } from "@yarrow/protocol";
 import type { PeerId } from "@yarrow/protocol";
 import { readPermission, signApplication, signPermission } from "./permission.ts";
 import type { Permission } from "./permission.ts";
 import { keyOfSeed, publicBytes } from "./public-key.ts";
-import { unlessInvalid } from "./statement.ts";
 
 /** Replaces the keys when the host authenticates clients in a way that does not fit into an invitation. */
 export const SIGN_IN_UNTOLD = "untold";

@@ -8,7 +8,7 @@
  * An invited peer that has no statement yet presents the byte 2 and its application instead.
  */
 import type { KeyObject } from "node:crypto";
-import { fromHex, Reader, YarrowError } from "@yarrow/protocol";
+import { fromHex, Reader, unlessInvalid } from "@yarrow/protocol";
 import type { ClusterId, PeerId, Role } from "@yarrow/protocol";
 import {
   isSignedHere,
@@ -85,16 +85,6 @@ export function readStatement(owner: Uint8Array, bytes: Uint8Array): Statement |
     if (statement !== undefined) reader.finish();
     return statement;
   });
-}
-
-/** Runs a parser, and returns undefined if the input is malformed. */
-export function unlessInvalid<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch (error) {
-    if (error instanceof YarrowError) return undefined;
-    throw error;
-  }
 }
 
 function readSaid(owner: Uint8Array, reader: Reader): Statement | undefined {

@@ -4,7 +4,7 @@
  * release answers.
  */
 import type { DocumentDifference, DocumentSummary } from "@yarrow/protocol";
-import { YarrowError } from "@yarrow/protocol";
+import { unlessInvalid } from "@yarrow/protocol";
 import type { Catalog } from "../catalog/catalog.ts";
 import type { Entry } from "../catalog/entry.ts";
 import { contributionOf } from "../document/lattice/absorb.ts";
@@ -24,12 +24,8 @@ export function noteState(entry: Entry): Noted {
 
 /** The clocks and deletions in a reply. Undefined if its update is invalid. */
 export function newsIn({ update }: DocumentDifference, catalog: Catalog): Contribution | undefined {
-  try {
-    return update.length === 0 ? new Contribution() : contributionOf(catalog.scan(update, "repair"));
-  } catch (error) {
-    if (error instanceof YarrowError) return undefined;
-    throw error;
-  }
+  if (update.length === 0) return new Contribution();
+  return unlessInvalid(() => contributionOf(catalog.scan(update, "repair")));
 }
 
 /** Where the digests of a client's deletions differ, the update lists all of the other side's deletions of that client. */

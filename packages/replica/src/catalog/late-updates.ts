@@ -11,7 +11,7 @@
  * 3. A connected editor's update costs nothing here.
  */
 import type { BroadcastSegment, DocumentDifference } from "@yarrow/protocol";
-import { BROADCAST_STATE_BYTES_MAX, YarrowError } from "@yarrow/protocol";
+import { BROADCAST_STATE_BYTES_MAX, unlessInvalid } from "@yarrow/protocol";
 import type { DeleteSet } from "../document/encoding/delete-set.ts";
 import type { Ranges } from "../document/encoding/ranges.ts";
 import { scanUpdate } from "../document/encoding/scan-update.ts";
@@ -111,7 +111,7 @@ export function hadForWrite(basis: Basis, update: ScannedUpdate, lattice: Lattic
 
 /** For an update that comes with its sender's encoded state. A malformed one does not make the update unusable. */
 export function hadForState(state: Uint8Array, lattice: Lattice): SenderHad {
-  return () => unlessMalformed(() => decodeContribution(state)) ?? stateOf(lattice);
+  return () => unlessInvalid(() => decodeContribution(state)) ?? stateOf(lattice);
 }
 
 /**
@@ -120,7 +120,7 @@ export function hadForState(state: Uint8Array, lattice: Lattice): SenderHad {
  */
 export function isPartOfState({ update, state }: BroadcastSegment, { stateVector }: Lattice): boolean {
   if (state === undefined) return false;
-  const isPart = unlessMalformed(() => {
+  const isPart = unlessInvalid(() => {
     const brought = new Map(scanUpdate(update, MERGED_LIMITS).sections.map(({ client, end }) => [client, end]));
     const reached = (client: number): number => Math.max(stateVector.get(client) ?? 0, brought.get(client) ?? 0);
     return [...decodeContribution(state).clocks].some(([client, clock]) => clock > reached(client));
@@ -156,13 +156,4 @@ export function hadForDifference(
     }
     return { clocks, deletes };
   };
-}
-
-function unlessMalformed<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch (error) {
-    if (error instanceof YarrowError) return undefined;
-    throw error;
-  }
 }

@@ -23,7 +23,7 @@ import {
 } from "@yarrow/content/algorithms";
 import type { EditTarget, EditedRoot, LateContent, RecordedEdit } from "@yarrow/content/algorithms";
 import type { HiddenByWrite } from "@yarrow/content/conflicts";
-import { isAlive, lastDeletion, writtenIncarnation, YarrowError } from "@yarrow/protocol";
+import { isAlive, lastDeletion, writtenIncarnation, unlessInvalid } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { decodeFence, decodeStateVector, encodeStateOf, findState, mergeUpdates, readSince } from "@yarrow/replica";
 import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
@@ -205,7 +205,7 @@ function carry(
   const hasTyping = restored.late.added.clients.size > 0;
   if (!hasTyping && restored.late.deleted.clients.size === 0) return undefined;
   const current = { ...readCurrent(store, name), parts: [...since.earlier, ...later] };
-  const repeated = unlessRefused(() =>
+  const repeated = unlessInvalid(() =>
     prepare(name, request, current, readBase(store, name, request.base!, current), restored.late),
   );
   const merged = repeated?.changed === true ? restored.toMerge(repeated.update!) : undefined;
@@ -217,15 +217,6 @@ function carry(
 function onlyClient(update: Uint8Array, client: number): Uint8Array {
   const others = [...Y.parseUpdateMeta(update).to].filter(([other]) => other !== client);
   return Y.diffUpdate(update, Y.encodeStateVector(new Map(others)));
-}
-
-function unlessRefused<T>(attempt: () => T): T | undefined {
-  try {
-    return attempt();
-  } catch (error) {
-    if (error instanceof YarrowError) return undefined;
-    throw error;
-  }
 }
 
 function prepare(
