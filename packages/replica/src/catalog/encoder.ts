@@ -14,6 +14,7 @@ import { sharedClocks } from "../document/encoding/shared-decoding.ts";
 import { doWork } from "../work/do-work.ts";
 import { scanUpdate } from "../document/encoding/scan-update.ts";
 import { SPARSE_ABOVE_BYTES } from "../document/structs/stored-structs.ts";
+import { updateOfDeletes } from "../document/updates/merge.ts";
 import { joinWithoutDeleted } from "../document/updates/strip-deleted.ts";
 import { MERGED_LIMITS } from "../document/encoding/update-limits.ts";
 import type { DocumentId, SnapshotHeader, Store } from "../store.ts";
@@ -76,10 +77,6 @@ export class Encoder {
     this.#rebuild = parts.rebuild;
   }
 
-  get cachedBytes(): number {
-    return this.#answerBytes;
-  }
-
   /**
    * Encodes what a session or handle with this state vector is missing, with the whole delete set. Deleted content is
    * left out unless `keepDeleted` is set. Calls either `done` or, if the reader had to wait its turn, `askAgain`.
@@ -99,7 +96,7 @@ export class Encoder {
       return done(cached.update);
     }
     if (hasAll) {
-      const update = withoutStructs(entry.lattice.encodeDeleteSet());
+      const update = updateOfDeletes(entry.lattice.encodeDeleteSet());
       this.#keep(version, update, now);
       return done(update);
     }
@@ -252,13 +249,6 @@ function endsWith(bytes: Uint8Array, end: Uint8Array): boolean {
 function covers(known: ReadonlyMap<number, number>, clocks: ReadonlyMap<number, number>): boolean {
   for (const [client, clock] of clocks) if ((known.get(client) ?? 0) < clock) return false;
   return true;
-}
-
-/** An update that holds only a delete set. Its first byte is the number of clients with structs. */
-function withoutStructs(deleteSet: Uint8Array): Uint8Array {
-  const update = new Uint8Array(1 + deleteSet.length);
-  update.set(deleteSet, 1);
-  return update;
 }
 
 function bringsNew(update: Uint8Array, beyond: ReadonlyMap<number, number>): boolean {

@@ -23,10 +23,6 @@ export class StoredBytes {
     return this.#bytes.subarray(this.#at, (this.#at += length));
   }
 
-  takeUint32(): number {
-    return this.take(4).readUInt32BE();
-  }
-
   /**
    * Little-endian, as bincode writes lengths. A value too large for a number loses precision but still fails the bounds
    * check.
