@@ -76,6 +76,7 @@ export { storeByUrl } from "./features/storing/store-by-url.ts";
 export { normalOrigin } from "./auth/origins.ts";
 export { checkImport, checkImportState, joinUpdates } from "./documents/prepare-import.ts";
 export { decodeCommentedText, decodeLeniently } from "./base/text/lenient-decoding.ts";
+export { percentDecoded } from "./base/text/percent-decoding.ts";
 export { decodeChunks, decodeSavedText } from "./base/text/text-decoding.ts";
 export { defaultRootCandidates } from "@yarrow/content/default-root";
 export { COPIES_MAX, isAlive, isProblemPart, lastErasure, readPeerAddress, YarrowError } from "@yarrow/protocol";

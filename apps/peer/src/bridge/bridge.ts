@@ -4,14 +4,14 @@
  * take priority, and the rest take turns.
  */
 import type { BridgeFinding, BridgeNews } from "@yarrow/core/command";
-import { YarrowError } from "@yarrow/core/command";
+import { YarrowError, percentDecoded } from "@yarrow/core/command";
 import type { WebSocket } from "ws";
 import { BridgedDocument } from "./bridged-document.ts";
 import type { DocumentState } from "./bridged-document.ts";
 import { AGAIN_MS_MAX, CONNECTED_MAX, STALLED_MS, TURN_MS, UNUSED_MS, VISIT_MS } from "./limits.ts";
 import { PeerClient } from "./peer-client.ts";
 import type { OtherServer } from "./other-server.ts";
-import { leadsTo, nameOfPath, pathOfName, pathOfRoom } from "./room.ts";
+import { leadsTo, pathOfName, pathOfRoom } from "./room.ts";
 
 export interface BridgeOptions {
   readonly folder: string;
@@ -77,7 +77,7 @@ export class Bridge {
     for (const room of options.rooms) {
       // Hocuspocus names are not part of a URL, so they need no encoding.
       const path = options.server.kind === "hocuspocus" ? room : pathOfRoom(room);
-      this.#add(options.server.kind === "hocuspocus" ? room : nameOfPath(path), path);
+      this.#add(options.server.kind === "hocuspocus" ? room : percentDecoded(path), path);
     }
     for (const { name, storedName } of options.stored ?? []) this.#add(name, storedName);
   }

@@ -1,4 +1,5 @@
 /** Conversion between y-websocket room names, URL paths and Yarrow document names. */
+import { percentDecoded } from "@yarrow/core/command";
 
 /** The URL path that `new WebsocketProvider(url, room, doc)` uses. Browsers encode some characters, but not `%`. */
 export function pathOfRoom(room: string): string {
@@ -10,21 +11,12 @@ export function pathOfName(name: string): string {
   return pathOfRoom(name.replaceAll(/[%?#\\\s]/g, (character) => encodeURIComponent(character)));
 }
 
-/** The Yarrow document name for a URL path. */
-export function nameOfPath(path: string): string {
-  try {
-    return decodeURIComponent(path);
-  } catch {
-    return path;
-  }
-}
-
 /**
  * Whether a path addresses exactly this document. `..`, `\` and `#` are special in URLs and to proxies, so a user who
  * may open `mine/../secret` could otherwise be given `secret`.
  */
 export function leadsTo(path: string, name: string): boolean {
-  return nameOfPath(pathOfRoom(path)) === name && !name.split(/[/\\]/).includes("..");
+  return percentDecoded(pathOfRoom(path)) === name && !name.split(/[/\\]/).includes("..");
 }
 
 /** A document's URL on the other server. The server's URL may have a path prefix and a query with a token. */

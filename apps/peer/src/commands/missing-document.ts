@@ -1,5 +1,5 @@
 /** Builds the "document not found" error. If the name looks copied from a URL, the hint suggests the decoded name. */
-import { YarrowError } from "@yarrow/core/command";
+import { percentDecoded, YarrowError } from "@yarrow/core/command";
 import type { ControlClient } from "../control.ts";
 import { printable } from "../terminal/paint.ts";
 
@@ -22,18 +22,10 @@ const LOOKS_ALIKE =
  */
 function plainNames(name: string): readonly string[] {
   const path = URL.canParse(name) ? new URL(name).pathname : name;
-  const names = [path, decoded(path)]
+  const names = [path, percentDecoded(path)]
     .flatMap((each) => [each.trim(), each.trim().replaceAll(/^\/+|\/+$/g, "")])
     .flatMap((each) => [each, each.normalize("NFC"), each.normalize("NFD")]);
   return [...new Set(names)].filter((plain) => plain !== name && plain !== "");
-}
-
-function decoded(name: string): string {
-  try {
-    return decodeURIComponent(name);
-  } catch {
-    return name;
-  }
 }
 
 function notFound(message: string, hint: string): YarrowError {

@@ -9,7 +9,7 @@
  */
 import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { messageOf, YarrowError } from "@yarrow/core/command";
+import { messageOf, percentDecoded, YarrowError } from "@yarrow/core/command";
 import type { ClassicLevel } from "classic-level";
 import { createEncoder, toUint8Array, writeUint32BigEndian, writeUint8, writeVarString } from "lib0/encoding";
 import { copyInto, createScratch } from "./scratch.ts";
@@ -59,7 +59,8 @@ export const yLeveldb: StoreFormat = {
       }
       const documents = (await listNames(level)).map((storedName) => ({
         storedName,
-        name: nameInAddress(storedName),
+        // A y-websocket server stores the name as it appears in the URL, where browsers percent-encode it.
+        name: percentDecoded(storedName),
         read: () => readUpdates(level, storedName),
       }));
       const close = async (): Promise<void> => {
@@ -193,16 +194,4 @@ function secondText(key: Buffer): string {
   bytes.takeVarBytes();
   bytes.take(1);
   return bytes.takeVarBytes().toString();
-}
-
-/**
- * A y-websocket server stores the name as it appears in the URL, where browsers percent-encode non-ASCII characters.
- * Yarrow decodes it.
- */
-function nameInAddress(name: string): string {
-  try {
-    return decodeURIComponent(name);
-  } catch {
-    return name;
-  }
 }

@@ -1,6 +1,7 @@
 /** Parsing and validation of document names in URLs and frames. */
 import { YarrowError } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
+import { percentDecoded } from "./percent-decoding.ts";
 
 /**
  * Extracts the unvalidated document name from a request path: the text between the first slash and the query. It is
@@ -11,11 +12,7 @@ export function nameFromPath(requestPath: string): string {
   const path = query === -1 ? requestPath : requestPath.slice(0, query);
   // Node exposes the path's bytes as Latin-1, but clients that do not percent-encode send UTF-8.
   const literal = Buffer.from(path.startsWith("/") ? path.slice(1) : path, "latin1").toString("utf8");
-  try {
-    return decodeURIComponent(literal);
-  } catch {
-    return literal;
-  }
+  return percentDecoded(literal);
 }
 
 /** Returns why a name is invalid, or undefined if it is valid. */
