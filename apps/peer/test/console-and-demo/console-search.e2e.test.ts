@@ -1,10 +1,10 @@
-/** The search box of the built console, in a real browser. */
+/** The search box of the built console, in a real browser, with the read-only token of a peer that has authentication. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import * as Y from "yjs";
 import { launchBrowser } from "@yarrow/browsers/chromium";
-import { Workbench } from "../helpers/command.ts";
+import { run, Workbench } from "../helpers/command.ts";
 
 const MARKUP = `<img src=x onerror="document.title='run'">`;
 const JSON_TYPE = "application/json";
@@ -17,7 +17,9 @@ let peer;
 
 beforeAll(async () => {
   const data = join(bench.folder, "peer");
-  const serve = ["serve", "--data", data, "--listen", "127.0.0.1:0", "--admin", "127.0.0.1:0"];
+  const key = await run(["auth", "new", "--out", join(bench.folder, "app.key"), "--json"]);
+  const auth = ["--auth", JSON.parse(key.stdout).publicKey];
+  const serve = ["serve", "--data", data, "--listen", "127.0.0.1:0", "--admin", "127.0.0.1:0", ...auth];
   const [launched, { announced }] = await Promise.all([launchBrowser(), bench.start(serve)]);
   browser = launched;
   peer = { admin: announced.admin, token: readFileSync(join(data, "admin.token"), "utf8").trim() };
@@ -58,7 +60,7 @@ async function afterLastWrite() {
   await soon(() => Date.now()).toBeGreaterThan(nowMs);
 }
 
-async function openFolder(folder) {
+async function open(view) {
   const context = await browser.newContext({ viewport: { width: 1280, height: 900 } });
   context.setDefaultTimeout(0);
   const page = await context.newPage();
@@ -68,8 +70,19 @@ async function openFolder(folder) {
     await context.close();
     expect(errors).toEqual([]);
   });
-  await page.goto(`${peer.admin}/console/#${new URLSearchParams({ view: "documents", folder })}`);
-  await loaded(page);
+  await page.goto(`${peer.admin}/console/#${new URLSearchParams({ view: "documents", ...view })}`);
+  return page;
+}
+
+async function signIn(page) {
+  await page.fill("#admin-token", peer.token);
+  await page.keyboard.press("Enter");
+  await page.waitForSelector("#results tbody a");
+}
+
+async function openFolder(folder) {
+  const page = await open({ folder });
+  await signIn(page);
   return page;
 }
 
@@ -119,6 +132,14 @@ test("[CON780] does not find the markup of rich text, the syntax of JSON, or wil
     expect(await search(page, text), text).toEqual([]);
     expect(await page.innerText("#results-message"), text).toContain("No document matches");
   }
+});
+
+test("[CON780] [CON2] finds nothing until the user has signed in", async () => {
+  const page = await open({ folder: "all/", search: "muller", deleted: "true" });
+  await page.waitForSelector("#sign-in");
+  expect(await page.content()).not.toContain("customer-17");
+  await signIn(page);
+  expect(await namesOf(page)).toEqual(["customer-17"]);
 });
 
 test("[CON781] searches a text with a comparison as text, unless it is a filter that finds records", async () => {
