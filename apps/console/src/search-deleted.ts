@@ -75,7 +75,8 @@ function linesOf({ roots }: Content): string[] {
 }
 
 function keysAndValuesOf(value: unknown): string[] {
-  if (!isNested(value)) return value === null ? [] : String(value).split("\n");
+  if (typeof value === "string") return value.split("\n");
+  if (!isNested(value)) return value === null ? [] : [JSON.stringify(value)];
   if (Array.isArray(value)) return value.flatMap(keysAndValuesOf);
   return Object.entries(value).flatMap(([key, inner]) => [key, ...keysAndValuesOf(inner)]);
 }
