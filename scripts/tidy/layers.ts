@@ -35,7 +35,7 @@ const LAYERS: readonly Layer[] = [
   { name: "examples", below: ["client", "core"] },
   { name: "notes", below: ["client", "core"] },
   { name: "ui", below: [] },
-  { name: "console", below: ["protocol", "core", "ui"] },
+  { name: "console", below: ["protocol", "content", "core", "ui"] },
   // It shows that stock providers are enough.
   { name: "playground", below: ["ui"] },
   { name: "acceptance", below: ["protocol", "client", "core", "peer", "notes", "scripts"] },
