@@ -12,7 +12,7 @@ import { constants, PerformanceObserver } from "node:perf_hooks";
 import type { PerformanceEntry } from "node:perf_hooks";
 import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import type { Fact } from "@yarrow/core/command";
+import type { InternalPeer } from "@yarrow/core/command";
 import { budgetOf } from "@yarrow/core/command";
 
 /**
@@ -69,6 +69,11 @@ const THREAD_SEMI_SPACE_MIB = 8;
 const FREQUENT_COLLECTION_MS = 5_000;
 /** This many writes through an API between two full collections are an import, which promotes as much at any size. */
 const IMPORT_WRITES = 100;
+/**
+ * From this many sessions, the heap gathers as much garbage as a saturated one, and the young generation may double. A
+ * reconnection of 900 tabs otherwise needs twice as many collections.
+ */
+const CROWD_SESSIONS = 100;
 
 /**
  * Under a memory limit up to `limitBytes`, which is that of `isMemorySmall` in the core, memory goes before speed. Each
@@ -86,6 +91,8 @@ type Load = keyof typeof GARBAGE_BYTES;
 
 let isMemorySmall = false;
 let youngGrowthFactor = 2;
+let growthPercent: number | undefined;
+let openSessions = 0;
 /** Since the last full collection. */
 let apiWrites = 0;
 
@@ -97,20 +104,23 @@ export function setV8Flags(): void {
   else setFlagsFromString(`--min-semi-space-size=${budgetOf(THREAD_SEMI_SPACE_MIB)}`);
   if (process.uptime() < NO_MEMORY_REDUCER.uptimeSecondsMax) setFlagsFromString(NO_MEMORY_REDUCER.flag);
   let oldBytes = oldGenerationBytes();
+  let liveBytes = oldBytes;
+  let load: Load = "usual";
   let mayGrowYoung = false;
   let collectedAtMs = Number.NEGATIVE_INFINITY;
-  setHeapGrowth(oldBytes, "usual");
+  setHeapGrowth(liveBytes, load);
   limitYoungGeneration(mayGrowYoung);
   new PerformanceObserver((entries) => {
     const bytesBefore = oldBytes;
     oldBytes = oldGenerationBytes();
     if (entries.getEntries().some(isFullCollection)) {
-      const load = loadOf(performance.now() - collectedAtMs, apiWrites);
-      setHeapGrowth(oldBytes, load);
-      mayGrowYoung = needsLargerYoungGeneration(bytesBefore - oldBytes, oldBytes, load);
+      liveBytes = oldBytes;
+      load = loadOf(performance.now() - collectedAtMs, apiWrites);
+      mayGrowYoung = needsLargerYoungGeneration(bytesBefore - liveBytes, liveBytes, load);
       collectedAtMs = performance.now();
       apiWrites = 0;
     }
+    setHeapGrowth(liveBytes, load);
     limitYoungGeneration(mayGrowYoung);
   }).observe({ type: "gc" });
 }
@@ -121,8 +131,9 @@ export function loadOf(sinceLastMs: number, writes: number): Load {
 }
 
 /** By how many percent a heap with this much live data may grow before the next full collection. */
-export function heapGrowthPercent(liveBytes: number, load: Load): number {
-  const percent = Math.round((100 * budgetOf(GARBAGE_BYTES[load])) / liveBytes);
+export function heapGrowthPercent(liveBytes: number, load: Load, sessions: number): number {
+  const garbageBytes = GARBAGE_BYTES[sessions >= CROWD_SESSIONS ? "saturated" : load];
+  const percent = Math.round((100 * budgetOf(garbageBytes)) / liveBytes);
   return Math.min(GROWTH_PERCENT.max, Math.max(GROWTH_PERCENT.min, percent));
 }
 
@@ -135,14 +146,19 @@ export function needsLargerYoungGeneration(freedBytes: number, liveBytes: number
   return load === "saturated" && freedBytes > Math.max(liveBytes, YOUNG_BYTES_MAX);
 }
 
-/** A listener for the peer's facts, by which an import is told from saturated writers. */
-export function countApiWrites(fact: Fact): void {
-  if (fact.kind === "merged" && !fact.isLive) apiWrites++;
+/** Counts the peer's sessions, and its writes through an API, by which an import is told from saturated writers. */
+export function watchLoad(peer: Pick<InternalPeer, "on">): void {
+  peer.on("session-opened", () => void openSessions++);
+  peer.on("session-closed", () => void openSessions--);
+  peer.on("fact", (fact) => {
+    if (fact.kind === "merged" && !fact.isLive) apiWrites++;
+  });
 }
 
 /** Sizes double, so anything above three quarters of the maximum is the maximum itself, less a page or two. */
-export function youngGrowthFactorFor(youngBytes: number, mayGrow: boolean): number {
-  return !mayGrow && youngBytes > 0.75 * YOUNG_BYTES_MAX ? 1 : 2;
+export function youngGrowthFactorFor(youngBytes: number, mayGrow: boolean, sessions: number): number {
+  const bytesMax = sessions >= CROWD_SESSIONS ? 2 * YOUNG_BYTES_MAX : YOUNG_BYTES_MAX;
+  return !mayGrow && youngBytes > 0.75 * bytesMax ? 1 : 2;
 }
 
 /** V8's `gc` function for the main thread. The flag adds it only to contexts created after {@link setV8Flags}. */
@@ -152,8 +168,9 @@ export function exposedGc(): NodeJS.GCFunction | undefined {
 
 /** V8 reads the flag at the end of each full collection, so the value that is set after one applies after the next. */
 function setHeapGrowth(liveBytes: number, load: Load): void {
-  const percent = isMemorySmall ? SMALL_MEMORY.growthPercent : heapGrowthPercent(liveBytes, load);
-  setFlagsFromString(`--heap-growing-percent=${percent}`);
+  const percent = isMemorySmall ? SMALL_MEMORY.growthPercent : heapGrowthPercent(liveBytes, load, openSessions);
+  if (percent !== growthPercent) setFlagsFromString(`--heap-growing-percent=${percent}`);
+  growthPercent = percent;
 }
 
 function oldGenerationBytes(): number {
@@ -167,7 +184,7 @@ function limitYoungGeneration(mayGrow: boolean): void {
   if (young === undefined) return;
   const isFull =
     isMemorySmall && young.space_used_size + young.space_available_size > 0.75 * SMALL_MEMORY.semiSpaceBytes;
-  const factor = isFull ? 1 : youngGrowthFactorFor(young.space_size, mayGrow);
+  const factor = isFull ? 1 : youngGrowthFactorFor(young.space_size, mayGrow, openSessions);
   if (factor !== youngGrowthFactor) setFlagsFromString(`--semi-space-growth-factor=${(youngGrowthFactor = factor)}`);
 }
 

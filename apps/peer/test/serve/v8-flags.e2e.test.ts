@@ -50,7 +50,7 @@ it.each([
   "with a memory limit of %d MiB and %s load, a heap of %d MiB may grow by %d percent",
   (limit, load, live, percent) => {
     const constrained = vi.spyOn(process, "constrainedMemory").mockReturnValue(limit * 2 ** 20);
-    expect(heapGrowthPercent(live * 2 ** 20, load)).toBe(percent);
+    expect(heapGrowthPercent(live * 2 ** 20, load, 0)).toBe(percent);
     constrained.mockRestore();
   },
 );
@@ -61,7 +61,17 @@ it.each([
   [64, false, 1],
   [16, true, 2],
 ])("a young generation of %d MiB that may outgrow its limit (%s) grows by a factor of %d", (size, mayGrow, factor) => {
-  expect(youngGrowthFactorFor(size * 2 ** 20, mayGrow)).toBe(factor);
+  expect(youngGrowthFactorFor(size * 2 ** 20, mayGrow, 0)).toBe(factor);
+});
+
+it("a peer with many sessions gathers more garbage, and its young generation doubles once more", () => {
+  const constrained = vi.spyOn(process, "constrainedMemory").mockReturnValue(0);
+  expect(heapGrowthPercent(64 * 2 ** 20, "usual", 99)).toBe(50);
+  expect(heapGrowthPercent(64 * 2 ** 20, "usual", 100)).toBe(100);
+  constrained.mockRestore();
+  expect(youngGrowthFactorFor(16 * 2 ** 20, false, 99)).toBe(1);
+  expect(youngGrowthFactorFor(16 * 2 ** 20, false, 100)).toBe(2);
+  expect(youngGrowthFactorFor(32 * 2 ** 20, false, 100)).toBe(1);
 });
 
 it("the young generation stops growing, however much long-lived data passes through it", async () => {
