@@ -291,7 +291,8 @@ describe.each(sweep(TRANSPORTS))("offline copies, over %s", (transport) => {
     const loggedOut = new Promise<void>((resolve) => second.client.on("logout", resolve));
     await Promise.all([tab.client.logout({ discard: true }), loggedOut]);
     expect([second.note.state.connection, others.note.state.storage]).toEqual(["closed", "ready"]);
-    expect([(await copiesOf(ann)).length, (await copiesOf(bob)).length]).toEqual([0, 1]);
+    expect(await copiesOf(ann)).toEqual([]);
+    expect(await copiesOf(bob)).toContainEqual(expect.objectContaining({ name: `yarrow/${bob}/note` }));
   });
 
   it("[WEB9] open from the format of earlier releases, and survive the merging of their rows", async () => {

@@ -1,4 +1,4 @@
-/** A React page in Chromium with the guides' Lexical editor and their warning about unsaved edits. */
+/** A React page in Chromium with the guides' Lexical editor. */
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
@@ -32,9 +32,9 @@ const SCRIPT = `
   import { createRoot } from "react-dom/client";
   import * as Y from "yjs";
   import { connect } from "../src/index.ts";
+  import { outbox } from "../src/outbox.ts";
   ${example("editors.md", "## Lexical")}
   const client = connect(JSON.parse(decodeURIComponent(location.search.slice(1))));
-  ${example("offline.md", "## Warn before").replace("@yarrow/client/outbox", "../src/outbox.ts")}
   const root = createRoot(document.querySelector("main"));
   const render = (editors) => flushSync(() => root.render(editors));
   window.openNote = (name, hasOwnDoc) => client.open(name, { doc: hasOwnDoc ? new Y.Doc() : undefined });
@@ -45,7 +45,7 @@ const SCRIPT = `
       <CollaborationPlugin id="a" shouldBootstrap providerFactory={(id, docs) => (docs.set(id, one.doc), one.provider)} />
     </LexicalComposer></LexicalCollaboration>);
   window.note = openNote("note");
-  window.box = box;
+  window.box = outbox(client);
   if (location.hash) show(note);`;
 
 let browser: Browser;
@@ -192,7 +192,7 @@ it.each([
   await others().toEqual(["here"]);
 });
 
-it("the guide's warning appears while a closed document has unsaved edits, and not afterwards", async () => {
+it("[WEB792] the browser asks while a closed document has unsaved edits, and not afterwards", async () => {
   const wire = await Wire.to(await startPeer());
   wire.cut();
   const page = await openPage({ peers: [wire.url] });

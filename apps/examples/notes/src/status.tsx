@@ -1,6 +1,5 @@
 /** The saved indicator. It says "Saved" only when every edit and picture is on a peer's disk. */
 import type { ClientDocument, DocumentState } from "@yarrow/client";
-import { useEffect } from "react";
 import type { ReactNode } from "react";
 import { useLive } from "./hooks.ts";
 import { useSession } from "./session.ts";
@@ -14,12 +13,6 @@ export function Status({ note, isMissing }: { note: ClientDocument; isMissing: b
   const state = pictures.length === 0 ? own : { ...own, saved: false, ...(storage === "failed" && { storage }) };
   const [tone, text] = refusal ? ["error", "Picture not saved"] : describe(state, isMissing);
   const peer = !isMissing && state.peer && `Peer ${String.fromCharCode(65 + peers.indexOf(state.peer))}`;
-  const isOnlyInMemory = !state.saved && state.storage === "failed";
-  useEffect(() => {
-    if (!isOnlyInMemory) return undefined;
-    addEventListener("beforeunload", askBeforeLeaving);
-    return () => removeEventListener("beforeunload", askBeforeLeaving);
-  }, [isOnlyInMemory]);
   return (
     <p className="status" data-tone={tone} title={(refusal ?? state.error)?.message ?? state.peer}>
       {/* Screen readers announce problems, but not the "Saving" and "Saved" of every keystroke. */}
@@ -48,8 +41,4 @@ function describe({ connection, saved, loaded, storage, readOnly }: DocumentStat
   if (!loaded || (saved && connection === "connecting")) return ["busy", "Connecting"];
   if (isMissing) return ["warning", "No such note"];
   return saved ? ["good", "Saved"] : ["busy", "Saving"];
-}
-
-function askBeforeLeaving(event: Event): void {
-  event.preventDefault();
 }

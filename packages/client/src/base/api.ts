@@ -17,6 +17,13 @@ export interface ClientOptions {
   readonly offline?: string | undefined;
   /** Where `offline` stores them, such as the result of `sqliteStorage`. Default: the browser's storage. */
   readonly storage?: OfflineStorage | undefined;
+  /**
+   * Whether the offline store refuses another user while it has unsent work, and another cluster at another address.
+   * `false` sends its content as whichever user the token names, to whichever cluster answers. Default true.
+   */
+  readonly checkOwner?: boolean | undefined;
+  /** Whether the browser asks before it closes a page whose unsent work is only in memory. Default true. */
+  readonly warnBeforeUnload?: boolean | undefined;
 }
 
 /** A store on the device. Only Yarrow's own functions create one. */

@@ -26,10 +26,13 @@ export interface OutboxItem {
 
 export type PartKind = "record" | "file";
 
+/** With it, work counts as stored while a working store is writing it. */
+export type Trust = "trust writes";
+
 /** Records or files, once their code has started. A page without them need not load that code. */
 export interface Part {
   /** Whether it has unsent work that may be only in memory. */
-  hasUnstoredWork(): boolean;
+  hasUnstoredWork(trust?: Trust): boolean;
   /** Opens the outbox's view of it. */
   openSource(changed: () => void): UnsentSource;
 }

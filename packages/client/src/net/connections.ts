@@ -6,8 +6,10 @@
  *
  * 1. A connection never reopens a channel. It reports the close, and the document's `Failover` decides what follows.
  * 2. A connection ends when no document uses it or waits for it, so a client with nothing open holds no socket.
+ * 3. A channel opens only if the offline store accepts the identity that the peer has named for it.
  */
-import { CLOSE_REOPEN } from "../wire/codes.ts";
+import type { StoreOwner } from "../storage/store-owner.ts";
+import { CLOSE_DENIED, CLOSE_REOPEN } from "../wire/codes.ts";
 import { FALLBACK_MS, QUEUED_TICKS, REDIAL_MS, TURN_TICKS, UPGRADE_MS, UPGRADE_MS_MAX } from "../wire/limits.ts";
 import {
   ACK,
@@ -44,12 +46,21 @@ export interface Channel {
   close(): void;
 }
 
+interface Device {
+  readonly owner: StoreOwner | undefined;
+}
+
 export class Connections {
   /** When a peer may next be dialled. Many documents that retry at random times would otherwise dial it all the time. */
   readonly dialAt = new Map<string, number>();
   /** Until when a peer is assumed to accept no channels. It may be upgraded later. */
   readonly #unsharedUntil = new Map<string, number>();
   readonly #latest = new Map<string, Connection>();
+  readonly #device: Device;
+
+  constructor(device: Device) {
+    this.#device = device;
+  }
 
   /** Opens a channel. Documents with different values of `space` do not share a connection. */
   open(peer: string, name: string, token: string | undefined, space = ""): Channel {
@@ -61,7 +72,8 @@ export class Connections {
     if (!latest || latest.isRetired) {
       // The URL names the first document, by which a router finds its space. A bad name must not stop the others.
       const url = `${peer}/${/^[^.].{0,767}$/.test(path) ? path : "-"}?client=yarrow`;
-      const connection: Connection = new Connection(url, Math.max(this.dialAt.get(peer) ?? 0, now) - now, (code) => {
+      const delayMs = Math.max(this.dialAt.get(peer) ?? 0, now) - now;
+      const connection: Connection = new Connection(url, delayMs, this.#device.owner, (code) => {
         if (!code) this.#latest.set(key, connection);
         else if (code === CLOSE_REOPEN) this.#unsharedUntil.set(peer, performance.now() + UPGRADE_MS_MAX);
         else this.dialAt.set(peer, performance.now() + REDIAL_MS);
@@ -80,6 +92,7 @@ export class Connection {
   isRetired = false;
   declare requestMs: Transport["requestMs"];
   readonly #url: string;
+  readonly #owner: StoreOwner | undefined;
   readonly #dialled: (code?: number) => void;
   readonly #waiting = new Set<() => void>();
   readonly #channels = new Map<number, [channel: Channel, request: Uint8Array, ...parts: Uint8Array[]]>();
@@ -94,8 +107,9 @@ export class Connection {
    * Connects after `delayMs`. If that fails, `dialled` gets the code that the channels are closed with. It gets none if
    * the connection opens after it was retired, and so takes new channels again.
    */
-  constructor(url: string, delayMs: number, dialled: (code?: number) => void) {
+  constructor(url: string, delayMs: number, owner: StoreOwner | undefined, dialled: (code?: number) => void) {
     this.#url = url;
+    this.#owner = owner;
     this.#dialled = dialled;
     this.#after(delayMs, () => this.#dial());
   }
@@ -213,18 +227,34 @@ export class Connection {
     this.#noteTurn(id);
     if (kind === OPEN) {
       this.#multiplexer!.isPaced = payload.length > 0;
-      channel.readyState = 1;
-      channel.onopen?.();
+      this.#opened(id, channel, new TextDecoder().decode(payload.subarray(1)));
     } else if (kind === CLOSE) {
       const [code, reason] = JSON.parse(new TextDecoder().decode(payload)) as [number, string];
-      channel.close();
-      channel.onclose?.({ code, reason });
+      this.#closeChannel(id, code, reason);
     } else if (kind === PART) {
       entry.push(payload);
-    } else {
+    } else if (channel.readyState === 1) {
       const parts = kind === AHEAD ? [] : (entry.splice(2) as Uint8Array[]);
       channel.onmessage?.({ data: concat([...parts, payload]).buffer });
     }
+  }
+
+  /** Invariant 3. The peer's messages are dropped meanwhile, so a channel that has had to wait must be opened again. */
+  #opened(id: number, channel: Channel, identity: string): void {
+    if (identity && this.#owner?.accepts(identity) === false) {
+      void this.#owner
+        .judge(identity)
+        .then((refusal) => this.#closeChannel(id, refusal ? CLOSE_DENIED : CLOSE_REOPEN, refusal?.message));
+      return;
+    }
+    channel.readyState = 1;
+    channel.onopen?.();
+  }
+
+  #closeChannel(id: number, code: number, reason = ""): void {
+    const [channel] = this.#channels.get(id) ?? [];
+    channel?.close();
+    channel?.onclose?.({ code, reason });
   }
 
   #endIfUnused(): void {

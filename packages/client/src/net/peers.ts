@@ -1,6 +1,7 @@
 /** The list of peers, which of them are silent, and the retry policy. */
 import type { ClientError } from "../base/api.ts";
 import { Emitter, clientError } from "../base/store.ts";
+import type { StoreOwner } from "../storage/store-owner.ts";
 import { BACKOFF_MAX_MS, BACKOFF_MS, FAILOVER_MS, RETURN_TICKS, TICK_MS } from "../wire/limits.ts";
 import { Connections } from "./connections.ts";
 import { isReactNative } from "./react-native.ts";
@@ -10,7 +11,9 @@ export class Peers extends Emitter {
   /** WebSocket URLs without a trailing slash. Empty if the configuration is invalid. */
   readonly urls: readonly string[] = [];
   declare readonly error: ClientError | undefined;
-  readonly connections = new Connections();
+  /** Judges each identity that a peer names. Undefined without an offline store. */
+  declare owner: StoreOwner | undefined;
+  readonly connections: Connections = new Connections(this);
   /** The index of the peer that worked last. New documents start there, and so skip a peer that is known to hang. */
   current = 0;
   /** Whether `fetch` resolves only after the last byte, as that of React Native does. Each response corrects this. */

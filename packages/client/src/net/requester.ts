@@ -14,6 +14,7 @@
 import type { ClientError } from "../base/api.ts";
 import { abortWith } from "../base/signals.ts";
 import { clientError, corsHint } from "../base/store.ts";
+import { CLAIM_PARAMETER, IDENTITY_HEADER, mismatchOf } from "../wire/identity.ts";
 import { BUFFERED_TIMEOUTS_MAX, EXPIRED_REPEATS, UPLOAD_MS_PER_BYTE } from "../wire/limits.ts";
 import type { Peers } from "./peers.ts";
 import { checkReady, watchSilence } from "./silence.ts";
@@ -115,7 +116,7 @@ export class Requester {
     let refusedToken: string | undefined;
     for (let pauses = 0; ;) {
       const isFirst = !refusal;
-      const token = await this.#token.lease();
+      const [token] = await Promise.all([this.#token.lease(), this.#peers.owner?.loaded]);
       this.#staysExpired ||= pauses === EXPIRED_REPEATS;
       const mayWait = this.#token.canRenew && !this.#isCheck && !this.#staysExpired;
       // The application may have prolonged the token without changing it, so the wait ends with a request in any case.
@@ -180,16 +181,25 @@ export class Requester {
     // Proxies log URLs, so the token goes there only if a header cannot hold its characters.
     if (token && /[^ -~]/.test(token.trim())) params.set("token", token);
     else if (token) sent.headers.set("authorization", `Bearer ${token.trim()}`);
+    const { owner } = this.#peers;
+    const claim = owner?.claim;
+    if (claim) params.set(CLAIM_PARAMETER, claim);
     const uploadMs = Math.min((init.body?.length ?? 0) * UPLOAD_MS_PER_BYTE, uploadMsMax);
     const response = await inTime(() => fetchAsUser(`${base}/${path}?${String(params)}`, sent), waitMs, uploadMs);
     const { status, headers, body } = response;
     this.#peers.isBuffered = body === undefined;
+    const identity = headers.get(IDENTITY_HEADER);
+    const isOtherOwner = claim && identity && mismatchOf(claim, identity);
+    if (identity && !isOtherOwner) owner?.accepts(identity);
     if (status >= 400) {
       const { prefix } = (query ?? {}) as { prefix?: string };
       const error = refusal(url, prefix, response, await inTime(() => response.text()).finally(() => abort.abort()));
       if (error.reply) this.#peers.noteAnswer(peer);
       else if (GATEWAY_FAILURES.includes(status)) this.#peers.noteSilence(peer);
-      throw error;
+      if (!isOtherOwner) throw error;
+      const withheld = await owner.judge(identity);
+      if (withheld) throw Object.assign(error, { message: `${url}: ${withheld.message}` });
+      return this.#sendOnce(path, call, token);
     }
     this.#peers.noteAnswer(peer);
     async function* chunks(): AsyncGenerator<Uint8Array<ArrayBuffer>> {

@@ -118,10 +118,10 @@ it("[COL412] a record that another cluster lacks does not refill it, unless its 
   await put(lost, NAME, { hours: 1 });
   await put(used, "pumps/2", { hours: 2 });
   (await load(lost, { offline })).client.close();
-  const { client, pump } = await load(used, { offline });
+  const { client, pump } = await load(used, { offline, checkOwner: false });
   expect(pump.state.value).toBeUndefined();
   client.close();
-  await load(empty, { offline });
+  await load(empty, { offline, checkOwner: false });
   await expect.poll(() => stored(empty, NAME)).toEqual({ hours: 1 });
   expect(await stored(used, NAME)).toBeUndefined();
 });

@@ -6,12 +6,14 @@ import { LONG } from "@yarrow/testing/rounds";
 import { restoreBackup, restorePast } from "@yarrow/core/src/backup/offline.ts";
 import { startPeer, temporaryFolder } from "@yarrow/core/test/peers.ts";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
-import { authorize, goOffline, loadPumps, put, shown, stored } from "./collections.ts";
+import { authorize, goOffline, loadPumps as loadAtOwner, put, shown, stored } from "./collections.ts";
 
 useIndexedDb();
 
 /** Each call creates a cluster of its own. */
 const startUnnamed = (options = {}) => startPeer({ authorize, cluster: undefined, query: false, ...options });
+/** A peer that has lost its disk usually keeps its address, but here each has a new one. */
+const loadPumps = (peers, options) => loadAtOwner(peers, { ...options, checkOwner: false });
 const valuesAt = (peer, ...names) => Promise.all(names.map((name) => stored(peer, `pumps/${name}`)));
 const problemsAt = (peer) => peer.status().problems.map(({ part }) => part);
 

@@ -102,7 +102,7 @@ it.each([{}, { price: { $gt: 0 } }])("[COL27] a device keeps what a refill refus
   let isStrict = true;
   const rule = (write) => (isStrict ? validate["pumps/"](write) : undefined);
   const [lost, empty] = [await start(), await start({ validate: { "pumps/": rule } })];
-  const device = { offline: crypto.randomUUID(), where };
+  const device = { offline: crypto.randomUUID(), where, checkOwner: false };
   for (const price of [1, 400]) await put(lost, `pumps/${price}`, { price });
   (await loadPumps([lost], device)).client.close();
   for (let visit = 0; visit < 2; visit++) {

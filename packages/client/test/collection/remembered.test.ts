@@ -264,7 +264,7 @@ it("[COL52] a patch whose stored row cannot be read still applies to its record"
 
 describe("the daily check", () => {
   async function check(peer, offline) {
-    const client = startClient({ peers: [peer.url], token: "ann", offline });
+    const client = startClient({ peers: [peer.url], token: "ann", offline, checkOwner: false });
     outbox(client);
     // Its last step notes when the next one is due.
     await expect.poll(() => client.storage.list(`${client.offline}\0ended`)).toHaveLength(1);

@@ -24,7 +24,8 @@ async function startSite(options = {}) {
   const cut = await Wire.to(peer);
   cut.cut();
   const offline = crypto.randomUUID();
-  const visit = async (where, at = peer) => (await loadPumps([at], { offline, where })).client.close();
+  const visit = async (where, at = peer) =>
+    (await loadPumps([at], { offline, where, checkOwner: false })).client.close();
   const openOffline = async (where) => {
     const page = openPumps([cut], { offline, where });
     await until(() => page.pumps.state.connection === "offline");

@@ -172,7 +172,7 @@ describe("reading", () => {
   });
 
   it("[COL25] refills a peer that has lost its disk", async () => {
-    const device = { offline: crypto.randomUUID(), where: OPEN };
+    const device = { offline: crypto.randomUUID(), where: OPEN, checkOwner: false };
     (await loadPumps([await startSite({ cluster: undefined })], device)).client.close();
     const empty = await startPeer({ authorize, query: false, cluster: undefined });
     const { pumps } = await loadPumps([empty], device);

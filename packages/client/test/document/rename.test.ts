@@ -8,6 +8,8 @@ import * as Y from "yjs";
 import { LONG, sweep } from "@yarrow/testing/rounds";
 import type { Authorize } from "@yarrow/core/src/api/auth.ts";
 import type { ClientDocument, Rename } from "../../src/index.ts";
+import { browserStorage } from "../../src/storage/indexed-db.ts";
+import { UserStorage } from "../../src/storage/user-storage.ts";
 import { RENAME_TRIES, TICK_MS } from "../../src/wire/limits.ts";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 import { startPeer, until } from "@yarrow/core/test/peers.ts";
@@ -59,8 +61,8 @@ describe.each(sweep(TRANSPORTS))("a renamed document, over %s", (transport) => {
     textOf(tab).insert(0, "tab ");
     await expect.poll(() => storedText(peer, "c")).toBe("tab online offline");
     expect(await storedText(peer, "a")).toBe("another");
-    const copies = async () => (await indexedDB.databases()).filter(({ name }) => name!.includes(offline));
-    await expect.poll(copies).toMatchObject([{ name: `yarrow/${offline}/c` }]);
+    const copies = () => new UserStorage(browserStorage, offline).copies();
+    await expect.poll(copies).toEqual(["c"]);
   });
 });
 
@@ -74,8 +76,8 @@ it("[WEB23] a document that takes the name of a deleted one replaces that docume
   const note = startClient(options).open("draft");
   await type(note, "draft");
   await peer.rename("draft", "final");
-  const copies = async () => (await indexedDB.databases()).filter(({ name }) => name!.includes(options.offline));
-  await expect.poll(copies).toMatchObject([{ name: `yarrow/${options.offline}/final` }]);
+  const copies = () => new UserStorage(browserStorage, options.offline).copies();
+  await expect.poll(copies).toEqual(["final"]);
   await type(note, "!");
   expect([textOf(note).toJSON(), await storedText(peer, "final")]).toEqual(["draft!", "draft!"]);
 });

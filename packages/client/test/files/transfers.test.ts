@@ -237,13 +237,13 @@ it("[WEB65] a device gives its file back to a cluster that has lost it, and to n
 
   const { peer: foreign } = await startWithDocument({ authorize, cluster: "other" });
   await put(foreign, "p/1", { title: "Cellar" });
-  const astray = visit({ peers: [foreign.url] });
+  const astray = visit({ peers: [foreign.url], checkOwner: false });
   expect([String(await shown(astray, "p/1", id)), uploads(astray).state.pending]).toEqual(["photo", []]);
   astray.close();
 
   // The photo is shown before its record is back.
   const { peer: restored } = await startWithDocument({ authorize });
-  const client = visit({ peers: [restored.url] });
+  const client = visit({ peers: [restored.url], checkOwner: false });
   expect(String(await shown(client, "p/1", id))).toBe("photo");
   collection(client, "p/");
   await expect.poll(() => idsOf(restored, "p/1")).toEqual([id]);

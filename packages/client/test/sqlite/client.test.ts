@@ -77,7 +77,9 @@ it("[NAT3] a burst of edits shares one full sync, and a peer's edits take none",
   });
   const client = visit(storage);
   const note = client.open("note");
-  await until(() => note.state.storage === "ready");
+  await until(() => note.state.storage === "ready" && note.state.connection === "connected");
+  // The first connection stores the owner.
+  await storage.idle();
   syncs = 0;
   textOf(startClient({ peers: [wire.url] }).open("note")).insert(0, "b");
   await until(() => textOf(note).length > 0);

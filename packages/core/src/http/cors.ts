@@ -19,7 +19,7 @@ export function corsHeaders(headers: IncomingHttpHeaders, allowsCookies: boolean
     "access-control-allow-headers": "authorization, content-type, if-match, if-none-match, if-range, range",
     "access-control-allow-methods": "GET, POST, PUT, PATCH, DELETE",
     "access-control-expose-headers":
-      "accept-ranges, content-disposition, content-range, etag, retry-after, www-authenticate, yarrow-base, yarrow-cluster, yarrow-incomplete, yarrow-stamp, yarrow-write-started",
+      "accept-ranges, content-disposition, content-range, etag, retry-after, www-authenticate, yarrow-base, yarrow-cluster, yarrow-identity, yarrow-incomplete, yarrow-stamp, yarrow-write-started",
     ...(headers["access-control-request-method"] && { "access-control-max-age": String(PREFLIGHT_SECONDS) }),
     // Without it, the browser does not tell the client whether it has HTTP/2, and so how many polls it may hold.
     "timing-allow-origin": origin,

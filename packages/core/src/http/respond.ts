@@ -2,6 +2,7 @@
  * The HTTP request pipeline, shared by all endpoints: routing, authorization, validation, the handler, and the
  * response. Every outcome, including an error, becomes a {@link Reply}.
  */
+import { CLAIM_PARAMETER, IDENTITY_HEADER, mismatchOf } from "@yarrow/client/wire";
 import { NAME_BYTES_MAX, YarrowError } from "@yarrow/protocol";
 import type { z } from "zod";
 import { OPERATIONS, operationOfRoute } from "../scopes/operations.ts";
@@ -74,6 +75,8 @@ interface Exchange {
   readonly progress: LatestProgress;
   /** Resolves when the reply is ready. */
   readonly handled: Promise<Reply>;
+  /** Added to the reply, also to that of an error. */
+  readonly headers: Record<string, string>;
 }
 
 const OPERATION_OF = new Map<unknown, Operation>(
@@ -99,14 +102,14 @@ export async function respond(request: HttpRequest, guard: Guard, api: Api, done
   const target = isTus ? tusTarget(request, path) : { method: request.method, path };
   const progress = new LatestProgress();
   const meant = target.method === request.method ? request : { ...request, method: target.method };
-  const exchange = { request: meant, guard, api, access, progress, handled };
+  const exchange = { request: meant, guard, api, access, progress, handled, headers: {} };
   const reply = await dispatch(exchange, target.path, space).catch((error: unknown) =>
     errorReply(error, describe(exchange, error)),
   );
   resolve(reply);
   const cors = guard.corsHeaders?.(request) ?? {};
-  const headers = { "cache-control": "no-store", ...(isTus ? tusHeaders(cors) : cors), ...reply.headers };
-  return new Reply(reply.status, headers, reply.body);
+  const common = { "cache-control": "no-store", ...(isTus ? tusHeaders(cors) : cors), ...exchange.headers };
+  return new Reply(reply.status, { ...common, ...reply.headers }, reply.body);
 }
 
 async function dispatch(exchange: Exchange, path: string, space: string | undefined): Promise<Reply> {
@@ -178,7 +181,7 @@ interface Prepared extends Pick<Target, "handle"> {
 
 /** Authorizes the request, then reads and validates its input. Resolves to a reply if more of the body must follow. */
 async function prepare(
-  { request: received, guard, api, access, progress, handled }: Exchange,
+  { request: received, guard, api, access, progress, handled, headers }: Exchange,
   route: Route,
   name: string | undefined,
   spaces: readonly string[],
@@ -195,6 +198,10 @@ async function prepare(
   const caller = await admit(access, request, route, scope);
   if (route.isForOperators && guard.isPublic) throw guard.refuse("operate");
   const { sources, replica, handle } = await availableTarget(api, guard, route, scope, spaces);
+  if (guard.isPublic && replica !== undefined) {
+    headers[IDENTITY_HEADER] = replica.identityOf(caller.user);
+    checkClaim(request.search, headers[IDENTITY_HEADER]);
+  }
   const { query, wait } = readParameters(route, known, request);
   const traits = { isRead: route.isRead };
   const demand = (right: Right, of: Scope): Promise<Caller> => access.demand(request, right, of, traits);
@@ -246,6 +253,12 @@ async function prepare(
     onProgress: (report) => progress.report(report),
   };
   return { context, handle, countSent: (bytes) => activity?.sent(actor, bytes) };
+}
+
+/** A device's request says whose work it carries. The status is 401, because another token or cookie can help. */
+function checkClaim(search: URLSearchParams, identity: string): void {
+  const mismatch = mismatchOf(search.get(CLAIM_PARAMETER) ?? "", identity);
+  if (mismatch) throw new HttpError(401, `the device's offline store belongs to another ${mismatch}`);
 }
 
 /** Waits for the document's earlier deletions and for the `load` hook, where the route needs that. */
@@ -409,6 +422,7 @@ function readQuery(route: Route, known: readonly string[], search: URLSearchPara
   for (const [name, value] of search) {
     // An access token, for clients that cannot set headers. The guard has already read it.
     if (name === "token" && !known.includes(name)) continue;
+    if (name === CLAIM_PARAMETER) continue;
     if (Object.hasOwn(given, name)) throw new HttpError(400, `${name} is given more than once`);
     given[name] = value;
   }

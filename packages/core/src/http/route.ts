@@ -101,6 +101,8 @@ export interface HostSources {
  */
 export interface Sources extends HostSources {
   readonly names: ServedNames;
+  /** How a device is told of this user and cluster; see `identity.ts` of the client's wire formats. */
+  readonly identityOf: (user: string | undefined) => string;
   readonly activity: Usage["activity"];
   /** Resolves to a consistency token. */
   readonly mergeUpdate: (name: string, update: Uint8Array, options: Acting) => Promise<string>;

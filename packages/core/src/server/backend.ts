@@ -27,6 +27,7 @@ export interface Backend {
   readonly router: ClientRouter | undefined;
   /** Why a stalled or full disk keeps clients out, if it does. Absent with spaces, each of which answers for itself. */
   readonly diskRefusal?: () => string | undefined;
+  readonly identityOf: UpgradeTargets["identityOf"];
   readonly linkTargets: UpgradeTargets["linkTargets"];
   /** The HTTP API for applications. */
   readonly api: (space: string | undefined) => Api;

@@ -115,6 +115,7 @@ export class Endpoints {
       notReady: backend.notReady,
       measureLag: backend.measureLag,
       diskRefusal: backend.diskRefusal,
+      identityOf: backend.identityOf,
       writers: (space) => describeWriters(backend.writers(space)),
       // Without authentication, the port lets a client open a document by name, but not list all documents.
       respond: authentication === undefined ? undefined : serveOwn,

@@ -81,6 +81,8 @@ export interface UpgradeTargets {
   readonly router?: ClientRouter | undefined;
   /** Why the peer's disk keeps clients out, if it does. With spaces, the router refuses their documents instead. */
   readonly diskRefusal?: (() => string | undefined) | undefined;
+  /** What a device is told when it opens a document that is not refused. */
+  readonly identityOf: (user: string | undefined, name: string, space: string | undefined) => string;
   /** Returns why a client is rejected before authentication, or undefined. */
   readonly clientRefusal: (request: IncomingMessage, endpoint: IncomingEndpoint) => string | undefined;
   /** Returns the client's address. */
@@ -244,6 +246,7 @@ export class Upgrades {
       sessions,
       hasRoom: () => this.#limit.admits(sessions.size + this.#asking.size),
       refusal: (asked) => refusalOf(asked, space, targets),
+      identityOf: (user, asked) => targets.identityOf(user, asked, space),
       nameRefused: (problem) => targets.nameRefused?.(problem, address),
     };
   }

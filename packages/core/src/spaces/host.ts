@@ -360,6 +360,7 @@ export class Host {
         this.#authentication !== undefined || directory.running().some(({ lacksLogin }) => lacksLogin()),
       sessions: this.#sockets,
       router: this.#sockets,
+      identityOf: (user, name, space) => directory.ofName(name, space, "client").sources.identityOf(user),
       linkTargets: this.#sockets.linkTargets,
       api: (space) => this.#createApi("client", space),
       operatorApi: this.#createApi("operator", undefined),

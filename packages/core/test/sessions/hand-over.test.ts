@@ -351,7 +351,9 @@ describe.each(sweep(TRANSPORTS))("Yarrow's client, over %s", (transport) => {
     wire.mode = "up";
     expect([await deletion, await keptTexts(peer)]).toMatchObject([{ unsaved: true, kept }, versions]);
     await expect
-      .poll(async () => (await indexedDB.databases()).filter(({ name }) => name.includes(offline)))
+      .poll(async () =>
+        (await indexedDB.databases()).filter(({ name }) => name.includes(offline) && !name.endsWith("\0owner")),
+      )
       .toEqual([]);
   });
 });
