@@ -21,7 +21,7 @@ import { sendStoredCopies } from "../document/stored-copies.ts";
 import { endedOf } from "../ended/client-check.ts";
 import type { OutboxState } from "./api.ts";
 import { UnsentDocuments } from "./documents.ts";
-import type { UnsentFiles } from "./files.ts";
+import type { UnsentFiles } from "../files/unsent.ts";
 import { REFRESH_MS } from "./limits.ts";
 import { PART_KINDS, PartLoader } from "./part-loader.ts";
 

@@ -1,5 +1,5 @@
 /** The databases of a user that hold no document, and how to look into them without the code that fills them. */
-import type { Key, Schema } from "./backend.ts";
+import type { Key } from "./backend.ts";
 import { privateDatabase } from "./user-storage.ts";
 import type { UserStorage } from "./user-storage.ts";
 
@@ -42,7 +42,7 @@ export async function hasAny(
   for (const [purpose, store, ignored] of places) {
     const name = privateDatabase(storage.namespace, purpose);
     if (!existing.includes(name)) continue;
-    const connection = storage.connect(name, SCHEMAS[purpose] as Schema);
+    const connection = storage.connect<string>(name, SCHEMAS[purpose]);
     const keys = connection.transact([store], "readonly", (stores) => stores[store]!.getAllKeys(undefined, 2));
     connection.close();
     if ((await keys).some((key) => key !== ignored)) return true;

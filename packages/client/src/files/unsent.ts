@@ -6,9 +6,9 @@
  */
 import { clientError } from "../base/store.ts";
 import type { OutboxItem, UnsentSource } from "../base/unsent.ts";
-import { RECORD_WAIT_MS } from "../files/limits.ts";
-import type { Sender } from "../files/sender.ts";
-import type { Entry, TabMessage, UploadQueue } from "../files/uploads.ts";
+import { RECORD_WAIT_MS } from "./limits.ts";
+import type { Sender } from "./sender.ts";
+import type { Entry, TabMessage, UploadQueue } from "./uploads.ts";
 
 export interface UnsentFiles extends UnsentSource {
   /** Whether files may be about to become items, because another tab is storing them or their record is being given back. */
