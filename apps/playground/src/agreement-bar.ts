@@ -7,7 +7,7 @@ import { inWords, isCutOff, type Agreement, type PeerView } from "./peer-state.t
 /** A difference between linked peers counts as an edit in transit until nothing has changed for this long. */
 export const SETTLING_MS = 1_500;
 
-export type Mood = "equal" | "settling" | "different" | "incomplete";
+export type Mood = "equal" | "settling" | "different" | "incomplete" | "empty" | "refused";
 
 export class AgreementBar {
   readonly #root = element("div", { class: "agreement", "data-testid": "all-equal", "data-equal": "false" });
@@ -22,7 +22,7 @@ export class AgreementBar {
   }
 
   show(agreement: Agreement, mood: Mood, peers: readonly PeerView[], document: string): void {
-    this.#root.dataset["equal"] = String(agreement.verdict === "equal");
+    this.#root.dataset["equal"] = String(mood === "equal");
     this.#root.dataset["mood"] = mood;
     this.#sign.textContent = sign(agreement, mood);
     this.#headline.textContent = headline(agreement, mood);
@@ -32,13 +32,16 @@ export class AgreementBar {
 }
 
 export function moodOf(agreement: Agreement, peers: readonly PeerView[], stillForMs: number): Mood {
+  // Peers that all lack the document are equal too, but saying so would suggest that they have stored it.
+  if (agreement.verdict === "equal" && peers.every(({ document }) => document?.state !== "alive"))
+    return peers.some(({ refusal }) => refusal !== undefined) ? "refused" : "empty";
   if (agreement.verdict !== "different") return agreement.verdict;
   return peers.some(isCutOff) || stillForMs >= SETTLING_MS ? "different" : "settling";
 }
 
 function sign(agreement: Agreement, mood: Mood): string {
   if (mood === "incomplete") return agreement.groups.length === 0 ? "?" : "=";
-  return { equal: "=", settling: "≈", different: "≠" }[mood];
+  return { equal: "=", settling: "≈", different: "≠", empty: "–", refused: "!" }[mood];
 }
 
 function headline(agreement: Agreement, mood: Mood): string {
@@ -46,6 +49,9 @@ function headline(agreement: Agreement, mood: Mood): string {
   switch (mood) {
     case "equal":
       return "All equal.";
+    case "empty":
+    case "refused":
+      return "Nothing is stored.";
     case "settling":
       return "Catching up…";
     case "different":
@@ -60,8 +66,11 @@ function detail(agreement: Agreement, mood: Mood, peers: readonly PeerView[], do
   const { groups, offline } = agreement;
   switch (mood) {
     case "equal":
-      if (peers.every((peer) => peer.document === undefined)) return `“${document}” does not exist yet.`;
       return `The same document and the same set on ${inWords(peers.map(({ name }) => name))}.`;
+    case "empty":
+      return `Type to create “${document}”.`;
+    case "refused":
+      return `Refused: ${peers.find(({ refusal }) => refusal !== undefined)?.refusal}.`;
     case "settling":
       return "An edit is on its way.";
     case "different":

@@ -5,6 +5,8 @@ import { isCutOff, peerState, type PeerView } from "./peer-state.ts";
 const SPOKEN: Readonly<Record<Mood, string | undefined>> = {
   equal: "All peers are equal.",
   different: "The peers differ.",
+  refused: "The document was refused, and nothing is stored.",
+  empty: undefined,
   // These two states are brief, so announcing them would only interrupt.
   settling: undefined,
   incomplete: undefined,

@@ -95,10 +95,13 @@ export class Editor {
       // Tabs of one browser could sync directly. Here, every edit must go through the peers.
       disableBc: true,
     });
-    provider.on("status", ({ status }) => {
-      onConnection({ kind: status === "connected" ? "connected" : "connecting" });
+    // An open socket proves nothing, because the peer also opens one to say why it refuses.
+    provider.on("status", ({ status }) => status !== "connected" && onConnection({ kind: "connecting" }));
+    provider.on("sync", (isSynced) => {
+      if (!isSynced) return;
+      this.#unsent.forget();
+      onConnection({ kind: "connected" });
     });
-    provider.on("sync", (isSynced) => isSynced && this.#unsent.forget());
     provider.on("closed", ({ code, reason }) => {
       this.#unsent.forget();
       this.#view.dispatch({ effects: this.#readOnly.reconfigure(EditorState.readOnly.of(true)) });

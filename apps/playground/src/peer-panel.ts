@@ -18,6 +18,8 @@ export interface PanelOptions {
   readonly passes: readonly Pass[];
   readonly onSwitch: (peer: string, cut: boolean) => void;
   readonly onTyped: (peer: string) => void;
+  /** Called with the reason when the peer refuses the editor, and with undefined when that is over. */
+  readonly onRefusal: (peer: string, reason: string | undefined) => void;
 }
 
 export class PeerPanel {
@@ -78,7 +80,7 @@ export class PeerPanel {
     this.root.dataset["state"] = state;
     this.root.dataset["cut"] = String(cut);
     this.#state.dataset["state"] = state;
-    this.#state.textContent = cut ? "alone, cut off" : state;
+    this.#state.textContent = state === "refused" ? "editor refused" : cut ? "alone, cut off" : state;
     this.#switch.setAttribute("aria-checked", String(cut));
     this.#switch.disabled = !peer.running;
     this.#address.textContent = peer.url.replace("ws://", "");
@@ -117,6 +119,7 @@ export class PeerPanel {
 
   #showConnection(connection: Connection): void {
     this.#connection.dataset["kind"] = connection.kind;
+    this.#options.onRefusal(this.#name, connection.kind === "refused" ? connection.reason : undefined);
     switch (connection.kind) {
       case "connected":
         return this.#connection.replaceChildren();
@@ -124,7 +127,10 @@ export class PeerPanel {
         return this.#connection.replaceChildren("Connecting to the peer… Your edits are kept in this tab.");
       case "refused": {
         const again = element("button", { type: "button" }, "Start again");
-        again.addEventListener("click", () => this.#reopen());
+        again.addEventListener("click", () => {
+          this.#reopen();
+          this.#title.focus();
+        });
         return this.#connection.replaceChildren(`Closed by the peer: ${connection.reason}. `, again);
       }
     }
@@ -133,6 +139,7 @@ export class PeerPanel {
   #reopen(): void {
     this.#editor.destroy();
     this.#editor = this.#openEditor();
+    this.#showConnection({ kind: "connecting" });
   }
 
   #openEditor(): Editor {

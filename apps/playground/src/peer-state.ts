@@ -9,9 +9,11 @@ export interface PeerView extends PeerAddress {
   readonly document: DocumentStatus | undefined;
   /** The hidden text of the document's open conflicts. */
   readonly conflicts?: readonly string[] | undefined;
+  /** Why the peer has refused this page's editor, if it has. */
+  readonly refusal?: string | undefined;
 }
 
-export type PeerState = "starting" | "connected" | "alone" | "offline";
+export type PeerState = "starting" | "connected" | "alone" | "offline" | "refused";
 export type LinkState = "open" | "cut" | "down" | "connecting" | "absent";
 
 export interface Agreement {
@@ -29,6 +31,7 @@ export interface Agreement {
 
 export function peerState(peer: PeerView): PeerState {
   if (!peer.running) return "offline";
+  if (peer.refusal !== undefined) return "refused";
   if (peer.status === undefined) return "starting";
   return linksUp(peer.status) > 0 ? "connected" : "alone";
 }

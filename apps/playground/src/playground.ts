@@ -69,6 +69,12 @@ export class Playground {
       onTyped: (name) => {
         this.#tour = typedAt(this.#tour, name);
       },
+      onRefusal: (name, refusal) => {
+        const known = this.#peers.get(name)!;
+        if (known.refusal === refusal) return;
+        this.#peers.set(name, { ...known, refusal });
+        this.#redraw();
+      },
     });
   }
 
@@ -110,6 +116,7 @@ export class Playground {
     panel?.setBusy(true);
     try {
       await setPaused(peer, cut);
+      this.#notice.textContent = "";
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
       this.#notice.textContent = `Peer ${peer} could not be ${cut ? "cut off" : "healed"}: ${reason}`;

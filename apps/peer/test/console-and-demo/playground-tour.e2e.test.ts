@@ -69,6 +69,29 @@ test("[CNF9] two titles that were typed apart become a conflict that every peer 
   await tab.picture("11-conflict");
 });
 
+test("[CON774] a refused name is shown with its reason, and nothing is called equal before it is stored", async () => {
+  const tab = await openTab(`${demo.playground}/?document=${"語".repeat(200)}`);
+  await tab.write("A", "Lost");
+  await expectSoon(() => tab.agreement()).toEqual({
+    equal: false,
+    mood: "refused",
+    words: expect.stringMatching(/^Nothing is stored.*exceeds 256 bytes/),
+  });
+  for (const peer of PEERS) {
+    await expectSoon(() => tab.state(peer)).toBe("refused");
+    expect(await tab.connection(peer)).toContain("exceeds 256 bytes");
+  }
+  await tab.picture("12-refused");
+  await tab.resize(360, 740);
+  expect(await tab.overflow()).toBe(0);
+  await tab.picture("13-refused-phone", true);
+
+  const unwritten = await openTab(`${demo.playground}/?document=unwritten`);
+  await expectSoon(() => unwritten.agreement()).toMatchObject({ equal: false, mood: "empty" });
+  await unwritten.write("A", "Stored");
+  await allEqual(unwritten, PEERS, demo, "unwritten");
+});
+
 test("with authentication on, the page logs in and shows each user's rights", async () => {
   const ready = await startDemo("signed-in", "--auth", "--peers", "2");
   const tab = await openTab(`${ready.playground}/?document=passes`);

@@ -22,7 +22,8 @@ export function checkStoredName(name: string): void {
     throw new YarrowError("YARROW_NAME_INVALID", `a document name must be a string, not ${String(name)}`);
   const reason = complaintAbout(name);
   if (reason !== undefined) {
-    const shown = JSON.stringify(name.length > 40 ? `${name.slice(0, 40)}…` : name);
+    // In any script, the reason must still fit into the 123 bytes of a WebSocket close frame.
+    const shown = JSON.stringify(name.length > 24 ? `${name.slice(0, 24)}…` : name);
     throw new YarrowError("YARROW_NAME_INVALID", `document name ${shown} ${reason}`);
   }
 }
