@@ -5,6 +5,7 @@
  * append the content coding to it (Apache, Caddy), and the tag still identifies the exact state of the document.
  * Documents have no Last-Modified date, so the date conditions are ignored, as the RFC requires.
  */
+import { YarrowError } from "@yarrow/protocol";
 import type { DocumentInfo } from "../api/documents.ts";
 import type { Peer } from "../api/peer.ts";
 import { HttpError } from "./error-reply.ts";
@@ -41,6 +42,15 @@ export function expectationOf(request: HttpRequest, peer: Pick<Peer, "documents"
   if (match !== undefined && !matches(match, etag, exists)) return NEVER;
   if (noneMatch !== undefined && matches(noneMatch, etag, exists)) return NEVER;
   return exists ? current.fingerprint : "";
+}
+
+/** Checks the result of {@link expectationOf} for a request that may commit nothing to the document itself. */
+export function checkExpectation(expects: string | undefined, peer: Pick<Peer, "documents">, name: string): void {
+  if (expects === undefined) return;
+  const [first] = peer.documents({ prefix: name, limit: 1 });
+  const found = first?.name === name ? first.fingerprint : "";
+  if (expects === "*" ? found === "" : found !== expects)
+    throw new YarrowError("YARROW_DOCUMENT_CHANGED", `${name}: the document is not in the expected state`);
 }
 
 /** A write that cannot check a precondition must not go through without it. */

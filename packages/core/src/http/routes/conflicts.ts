@@ -3,6 +3,7 @@ import { z } from "zod";
 import type { Conflict } from "../../api/conflicts.ts";
 import { DOCUMENTS_PAGE_MAX } from "../../base/limits.ts";
 import { conflictNotFound, visibleTo, withoutRemoved } from "../../features/conflicts/visibility.ts";
+import { checkExpectation } from "../conditions.ts";
 import { errorReply } from "../error-reply.ts";
 import { list, prefixScope, route, text, waiting, whole } from "../route.ts";
 import type { Caller, RouteContext } from "../route.ts";
@@ -94,6 +95,7 @@ export const conflictRoutes = {
   "POST /conflicts/{name}": route({
     summary: "Restore the content of a conflict, as a new edit",
     right: "write",
+    conditional: true,
     query: {
       conflict: chosen,
       copies: whole(0, 1_000).describe("Wait until this many other peers have the edit.").optional(),
@@ -105,13 +107,14 @@ export const conflictRoutes = {
     result: z.object({ restored: z.literal(true) }),
     kind: "long",
     handle: async (context) => {
-      const { conflicts, caller, name, by, principal, signal } = context;
+      const { peer, conflicts, caller, name, expects, by, principal, signal } = context;
       const { conflict: id, ...options } = context.query;
       const found = await find(context, id);
       if (found === undefined && !conflicts.isClosedRival(name, id, caller)) throw conflictNotFound(name, id);
+      checkExpectation(expects, peer, name);
       // The request is small, but it writes the content again.
       context.countBytes(Buffer.byteLength(found?.word?.text ?? found?.text ?? ""));
-      await conflicts.restore(name, id, { ...options, by, principal, signal }, caller);
+      await conflicts.restore(name, id, { ...options, expects, by, principal, signal }, caller);
       return { restored: true as const };
     },
   }),
@@ -149,12 +152,14 @@ export const conflictRoutes = {
   "DELETE /conflicts/{name}": route({
     summary: "Dismiss a conflict on all peers, and discard its content",
     right: "write",
+    conditional: true,
     query: { conflict: chosen },
     result: z.object({ dismissed: z.boolean().describe("False if there was no such conflict.") }),
     handle: async (context) => {
-      const { peer, name, caller, query } = context;
+      const { peer, name, caller, query, expects } = context;
       const found = caller.history === false ? await find(context, query.conflict) : {};
       const mayDismiss = found !== undefined && !("unlisted" in found);
+      checkExpectation(expects, peer, name);
       return { dismissed: mayDismiss && (await peer.dismissConflict(name, query.conflict)) };
     },
   }),
