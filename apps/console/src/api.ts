@@ -31,7 +31,10 @@ const INDEX_RETRY_MS = 1_000;
 let token: string | undefined;
 let author: string | undefined;
 
-/** Dispatches `unauthorized` when the peer asks for a token, and `changed` after each write. */
+/**
+ * Dispatches `unauthorized` when the peer asks for a token, and `changed` after each write. `recovered` says that the
+ * peer is reachable again or the user has signed in, so that earlier errors no longer apply.
+ */
 export const session = new EventTarget();
 
 /**

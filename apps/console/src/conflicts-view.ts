@@ -1,8 +1,8 @@
 /** The open conflicts of all documents. */
 import { byId, element } from "@yarrow/ui/element";
 import { ask, LatestTask } from "./api.ts";
+import type { Conflict } from "./conflict-changes.ts";
 import { ConflictList } from "./conflict-list.ts";
-import type { Conflict } from "./conflict-list.ts";
 import { render } from "./render.ts";
 
 interface Page {

@@ -1,7 +1,7 @@
 /** Asks before a change, and reports its outcome. */
 import { byId, element } from "@yarrow/ui/element";
-import { describeError, readAuthor } from "./api.ts";
-import { render, withCode } from "./render.ts";
+import { describeError, readAuthor, session } from "./api.ts";
+import { focusNear, render, withCode } from "./render.ts";
 import type { Child } from "./render.ts";
 
 interface Question {
@@ -34,6 +34,7 @@ export function confirmAction({ title, body, action, isDestructive, write }: Que
   const run = async (): Promise<void> => {
     if (accept.ariaDisabled === "true") return;
     accept.ariaDisabled = "true";
+    render(failure);
     try {
       if (write !== undefined) toast(await write());
       dialog.close("accepted");
@@ -45,11 +46,18 @@ export function confirmAction({ title, body, action, isDestructive, write }: Que
   };
   cancel.addEventListener("click", () => dialog.close());
   accept.addEventListener("click", () => void run());
+  const closed = new AbortController();
+  session.addEventListener("recovered", () => render(failure), { signal: closed.signal });
+  const opener = document.activeElement;
+  const region = opener?.closest(".stack, [tabindex]") ?? byId("main");
   document.body.append(dialog);
   dialog.showModal();
   return new Promise((resolve) => {
     dialog.addEventListener("close", () => {
+      closed.abort();
       dialog.remove();
+      // The browser returns the focus to the opener, unless that has gone meanwhile.
+      if (opener?.checkVisibility() === false) focusNear(region);
       resolve(dialog.returnValue === "accepted");
     });
   });

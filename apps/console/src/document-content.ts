@@ -1,6 +1,7 @@
 /** Reads and draws the roots of a document. */
 import { element } from "@yarrow/ui/element";
 import { ask } from "./api.ts";
+import type { Listed, ListPage } from "./folders.ts";
 import { count, formatNumber, printable } from "./format.ts";
 import { badge, withCode } from "./render.ts";
 import { readableText } from "./rich-text.ts";
@@ -33,14 +34,32 @@ export function readContent(name: string, moment?: Moment, signal?: AbortSignal)
   return ask(moment === undefined ? "documents/" : "past/", { query: { name, ...moment }, signal });
 }
 
+/** The document's entry in the list of names, which costs less than its content. */
+export async function readListed(name: string, signal: AbortSignal): Promise<Listed | undefined> {
+  const { documents } = await ask<ListPage>("documents", { query: { prefix: name, limit: 1, deleted: true }, signal });
+  return documents.find((found) => found.name === name);
+}
+
+/** A Y.Text as XML, in which its formatting and embeds are elements. */
+export async function readMarkup(
+  name: string,
+  root: string,
+  moment: Moment | undefined,
+  signal: AbortSignal,
+): Promise<string> {
+  const query = { name, root, kind: "xml", ...moment };
+  const { roots } = await ask<Content>(moment === undefined ? "documents/" : "past/", { query, signal });
+  return roots[root]?.value as string;
+}
+
 /** Undefined unless the document is a record. */
 export function fieldsOf({ roots: { data } }: Content): Fields | undefined {
   return isFields(data?.value) ? data.value : undefined;
 }
 
 /** The headers with which a write fails unless the document is still in this state. */
-export function unlessChanged({ state, fingerprint }: Content): Record<string, string> {
-  return state === "alive" ? { "if-match": `"${fingerprint}"` } : { "if-none-match": "*" };
+export function unlessChanged(shown: Pick<Content, "state" | "fingerprint"> | undefined): Record<string, string> {
+  return shown?.state === "alive" ? { "if-match": `"${shown.fingerprint}"` } : { "if-none-match": "*" };
 }
 
 /** Leaves out the fields of a record, which have a form. */

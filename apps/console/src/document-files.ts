@@ -1,6 +1,7 @@
 /** The files of the open document. A file is only ever saved, never shown, because it may be a page with scripts. */
 import { byId, element } from "@yarrow/ui/element";
 import { ask, download, LatestTask } from "./api.ts";
+import { toast } from "./dialog.ts";
 import { formatBytes, formatTime, printable } from "./format.ts";
 import { badge, render, table } from "./render.ts";
 
@@ -21,11 +22,9 @@ const COLUMNS = ["File", "Type", "Size", "By", "Added", "Id"];
 
 export class DocumentFiles {
   readonly #listing = new LatestTask((message) => this.#draw([], message));
-  readonly #saving = new LatestTask((message) => this.#draw(this.#files, (this.#failure = message)));
+  readonly #saving = new LatestTask(toast);
   #name: string | undefined;
   #files: readonly ListedFile[] = [];
-  /** Why the last download failed. */
-  #failure: string | undefined;
   #askedMs = Number.NEGATIVE_INFINITY;
 
   constructor() {
@@ -40,9 +39,8 @@ export class DocumentFiles {
     this.#name = name;
     this.#listing.cancel();
     this.#saving.cancel();
-    this.#failure = undefined;
     this.#askedMs = Number.NEGATIVE_INFINITY;
-    this.#draw([], undefined);
+    this.#draw([]);
     this.refresh();
   }
 
@@ -53,19 +51,18 @@ export class DocumentFiles {
     this.#askedMs = performance.now();
     this.#listing.start(async (signal) => {
       const { files } = await ask<{ files: ListedFile[] }>("files/", { query: { name }, signal });
-      this.#draw(files, this.#failure);
+      this.#draw(files);
     });
   }
 
   async #save({ id, filename }: ListedFile, signal: AbortSignal): Promise<void> {
-    this.#failure = undefined;
     const blob = await download("files/", { query: { name: this.#name, file: id }, signal });
     const href = URL.createObjectURL(new Blob([blob], { type: "application/octet-stream" }));
     element("a", { href, download: filename }).click();
     setTimeout(() => URL.revokeObjectURL(href), SAVE_MS);
   }
 
-  #draw(files: readonly ListedFile[], failure: string | undefined): void {
+  #draw(files: readonly ListedFile[], failure?: string): void {
     this.#files = files;
     byId("reader-files").hidden = files.length === 0 && failure === undefined;
     render(

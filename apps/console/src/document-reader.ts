@@ -3,14 +3,15 @@ import { byId, element } from "@yarrow/ui/element";
 import { ask, LatestTask, readAuthor } from "./api.ts";
 import { toast } from "./dialog.ts";
 import { offerDeletion, offerRestore } from "./document-actions.ts";
-import { drawContent, readContent } from "./document-content.ts";
+import { drawContent, readContent, readListed } from "./document-content.ts";
 import type { Content } from "./document-content.ts";
 import { DocumentFiles } from "./document-files.ts";
 import { DocumentVersions } from "./document-versions.ts";
-import type { Listed, ListPage } from "./folders.ts";
+import type { Listed } from "./folders.ts";
 import { count, formatBytes, formatTime, printable } from "./format.ts";
 import { RecordForm } from "./record-form.ts";
-import { badge, inputById, render } from "./render.ts";
+import { badge, focusNear, inputById, render } from "./render.ts";
+import type { Difference } from "./values.ts";
 
 interface Change {
   readonly at: string;
@@ -76,6 +77,10 @@ export class DocumentReader {
     return this.#form.isEdited;
   }
 
+  readEdits(): Difference[] {
+    return this.#form.readEdits();
+  }
+
   open(name: string | undefined): void {
     if (name === this.#name) return;
     this.#name = name;
@@ -98,7 +103,9 @@ export class DocumentReader {
     this.#versions.refresh();
     this.#form.refresh();
     const isBusy = this.#loading.isRunning || this.#reading.isRunning;
-    if (!isBusy && this.#stepsBack === 0) this.#loading.start((signal) => this.#load(signal));
+    if (isBusy) return;
+    if (this.#stepsBack === 0) this.#loading.start((signal) => this.#load(signal));
+    else if (byId("content").querySelector(".error") !== null) this.#read(0);
   }
 
   get #stepsBack(): number {
@@ -117,11 +124,7 @@ export class DocumentReader {
   async #load(signal: AbortSignal): Promise<void> {
     const name = this.#name;
     if (name === undefined) return;
-    const { documents } = await ask<ListPage>("documents", {
-      query: { prefix: name, limit: 1, deleted: true },
-      signal,
-    });
-    const listed = documents.find((found) => found.name === name);
+    const listed = await readListed(name, signal);
     if (listed === undefined) return this.#showError("This peer has no document with this name.");
     const version = `${listed.incarnation} ${listed.fingerprint}`;
     if (version === this.#loaded) return;
@@ -188,12 +191,16 @@ export class DocumentReader {
   }
 
   #showActions(content: Content | undefined, past?: Change): void {
-    const state = readAuthor() === undefined ? undefined : content?.state;
+    const state = content?.state;
+    const isWriter = readAuthor() !== undefined;
+    const focused = document.activeElement;
     const beforeDeletion = state === "deleted" && past === undefined ? this.#history.entries[1] : undefined;
-    this.#deletable = state === "alive" && past === undefined ? content : undefined;
+    this.#deletable = isWriter && state === "alive" && past === undefined ? content : undefined;
     this.#restorable = (state === "alive" ? past : beforeDeletion)?.at;
     byId("reader-delete").hidden = this.#deletable === undefined;
     byId("reader-restore").hidden = this.#restorable === undefined;
+    render(byId("reader-restore"), isWriter ? "Restore…" : "Compare");
+    if (focused?.matches("#reader-delete[hidden], #reader-restore[hidden]")) focusNear(focused.parentElement!);
   }
 
   #showError(message: string): void {

@@ -1,7 +1,8 @@
 /** The conflicts and named versions of the open document. Neither changes its fingerprint, so they are polled. */
 import { byId, element } from "@yarrow/ui/element";
 import { ask, LatestTask, readAuthor } from "./api.ts";
-import { ConflictList, readConflicts } from "./conflict-list.ts";
+import { readConflicts } from "./conflict-actions.ts";
+import { ConflictList } from "./conflict-list.ts";
 import { toast } from "./dialog.ts";
 import { offerRestore } from "./document-actions.ts";
 import { formatTime, printable } from "./format.ts";
@@ -65,7 +66,7 @@ function drawVersion({ id, label, by, at, kept }: Version): HTMLElement {
   const attributes = { class: "button", "data-version": id, "data-label": printable(label) };
   return element(
     "li",
-    { class: "row" },
+    { class: "row", "data-key": id },
     element("div", {}, element("bdi", {}, printable(label)), origin),
     kept
       ? badge("warning", "Kept for a conflict")

@@ -61,7 +61,8 @@ export class FolderTree {
     const { folders = [], hasMore = false } = this.#levels.get(folder) ?? {};
     const items = folders.map((child) => this.#draw(child));
     if (hasMore) items.push(element("li", {}, element("button", { class: "button quiet" }, "More…")));
-    return element("li", {}, this.#link(folder, folderIcon()), items.length > 0 ? element("ul", {}, ...items) : "");
+    const inside = items.length > 0 ? element("ul", {}, ...items) : "";
+    return element("li", { "data-key": folder }, this.#link(folder, folderIcon()), inside);
   }
 
   #link(folder: string, ...icon: Node[]): HTMLElement {

@@ -27,47 +27,21 @@ export const LINK_STATES: Readonly<Record<LinkState, { label: string; tone: Tone
 
 /** A ping is overdue after this time, or after three round trips on a slower link. */
 const PING_OVERDUE_MS = 1_000;
-/** How long a lost link stays on the page after the peer has stopped listing it. */
-const REMEMBER_MS = 10 * 60_000;
 
-/** Remembers linked peers, because the status omits a lost link to a peer that is not expected back. */
+/** Remembers each link as it was when open, because the status omits the version and role of a lost one. */
 export class LinkTracker {
-  readonly #seen = new Map<Link["peerId"], { readonly link: Link; readonly atMs: number }>();
-  readonly #listedAway = new Set<Link["peerId"]>();
+  readonly #seen = new Map<Link["peerId"], Link>();
 
   /** Returns the links in a stable order, so that none moves on the map when its state changes. */
-  update({ links, membership, paused }: Pick<Status, "links" | "membership" | "paused">, nowMs: number): LinkView[] {
-    for (const link of links) if (link.state === "open") this.#seen.set(link.peerId, { link, atMs: nowMs });
-    const lost: Link[] = [];
+  update({ links }: Pick<Status, "links">): LinkView[] {
     const listed = new Set(links.map(({ peerId }) => peerId));
-    const away = new Set(links.flatMap(({ peerId, lastSeenMs }) => (lastSeenMs ? [peerId] : [])));
-    for (const [peerId, { link, atMs }] of this.#seen) {
-      if (listed.has(peerId)) {
-        // The status lists this absence itself, so the row must go when an operator forgets the peer.
-        if (away.has(peerId)) this.#listedAway.add(peerId);
-        else this.#listedAway.delete(peerId);
-        continue;
-      }
-      const isReplaced = link.url !== null && links.some(({ url }) => url === link.url);
-      const lastEqualMs = link.lastEqualMs === null ? null : link.lastEqualMs + nowMs - atMs;
-      // In a large cluster, peers change their neighbours routinely.
-      if (this.#listedAway.delete(peerId) || isReplaced || membership.mode === "views" || nowMs - atMs > REMEMBER_MS)
-        this.#seen.delete(peerId);
-      else
-        lost.push({
-          ...link,
-          lastEqualMs,
-          state: paused ? "paused" : "waiting",
-          rttMs: null,
-          lagMs: null,
-          theyHoldMore: 0,
-        });
-    }
-    return [...links, ...lost].map((link) => this.#view(link)).toSorted((a, b) => a.name.localeCompare(b.name));
+    for (const peerId of this.#seen.keys()) if (!listed.has(peerId)) this.#seen.delete(peerId);
+    for (const link of links) if (link.state === "open") this.#seen.set(link.peerId, link);
+    return links.map((link) => this.#view(link)).toSorted((a, b) => a.name.localeCompare(b.name));
   }
 
   #view(link: Link): LinkView {
-    const last = this.#seen.get(link.peerId)?.link;
+    const last = this.#seen.get(link.peerId);
     const state = stateOf(link, last !== undefined);
     // Changes flow only towards a follower, so the lag that matters on its link is the one that it reports.
     const lagMs = link.state === "open" && !link.feedsUs && link.follower !== null ? link.follower.lagMs : link.lagMs;

@@ -12,6 +12,7 @@ import { byId, element } from "@yarrow/ui/element";
 import { startTheme } from "@yarrow/ui/theme";
 import { ActivityView } from "./activity-view.ts";
 import { ApiError, describeError, readAuthor, session, signIn } from "./api.ts";
+import { drawChanges } from "./changes-table.ts";
 import { ConflictsView } from "./conflicts-view.ts";
 import { confirmAction, toast } from "./dialog.ts";
 import { DocumentFinder } from "./document-finder.ts";
@@ -60,6 +61,7 @@ session.addEventListener("changed", () => {
   reader.reload();
   if (!byId("documents").hidden) finder.reload();
 });
+session.addEventListener("recovered", () => render(byId("sign-in-error")));
 byId("reader-close").addEventListener("click", closeDocument);
 byId("reader").addEventListener("keydown", (event) => {
   if (event.key !== "Escape") return;
@@ -94,7 +96,9 @@ async function navigate(earlier: string): Promise<void> {
   if (reader.isEdited && readLocation().name !== reader.name) {
     const wanted = location.href;
     history.replaceState(null, "", earlier);
-    const body = [element("p", {}, "Your changes to this record have not been saved.")];
+    const edits = reader.readEdits();
+    const body: HTMLElement[] = [element("p", {}, "Your changes to this record have not been saved.")];
+    if (edits.length > 0) body.push(drawChanges(edits, "Discarded"));
     if (!(await confirmAction({ title: "Discard your changes?", body, action: "Discard", isDestructive: true })))
       return;
     history.replaceState(null, "", wanted);
@@ -106,7 +110,7 @@ async function authenticate(secret: string, refusal: string): Promise<void> {
   try {
     await signIn(secret);
     needsToken = false;
-    render(byId("sign-in-error"));
+    session.dispatchEvent(new Event("recovered"));
     const author = readAuthor();
     render(
       byId("access"),
@@ -155,6 +159,7 @@ function onStatus({ peer, space }: Report): void {
   render(byId("space-problem"), space instanceof ApiError ? describeError(space) : "");
   lastContactMs = Date.now();
   document.title = `${readSpace() ?? peerLabel(status.peerId, status.name)} · Yarrow console`;
+  if (document.body.dataset["reachable"] === "false") session.dispatchEvent(new Event("recovered"));
   document.body.dataset["reachable"] = "true";
   render(byId("unreachable"));
   overview.show(status);

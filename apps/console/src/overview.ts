@@ -28,7 +28,7 @@ export class Overview {
 
   show(status: Status): void {
     this.#status = status;
-    const links = this.#tracker.update(status, Date.now());
+    const links = this.#tracker.update(status);
     const problems = findProblems(status, links);
     const tone = problems[0]?.tone ?? "good";
     const word = problems.length === 0 ? "Healthy" : count(problems.length, "problem");
@@ -193,7 +193,7 @@ function drawPeer(status: Status): HTMLElement {
 
 function card(title: string, aside: Child, body: Child): HTMLElement {
   const header = element("header", { class: "row" }, element("h2", {}, title), aside);
-  return element("section", { class: "card", "data-card": title }, header, body);
+  return element("section", { class: "card", "data-card": title, "data-key": title }, header, body);
 }
 
 function facts(rows: readonly (readonly [string, Child])[]): HTMLElement {

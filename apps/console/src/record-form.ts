@@ -7,7 +7,7 @@
  *    deleted record back.
  */
 import { byId } from "@yarrow/ui/element";
-import { ApiError, change, describeError, LatestTask, readAuthor } from "./api.ts";
+import { ApiError, change, describeError, LatestTask, readAuthor, session } from "./api.ts";
 import { AUTHORS_REFRESH_MS, readRecordAuthors } from "./authors.ts";
 import { readOnlyHint, toast } from "./dialog.ts";
 import { fieldsOf, readContent, unlessChanged } from "./document-content.ts";
@@ -16,6 +16,7 @@ import { drawField, drawFields, showAuthors } from "./record-fields.ts";
 import type { Drawn } from "./record-fields.ts";
 import { inputById, render } from "./render.ts";
 import { differences, InputError, patchOf } from "./values.ts";
+import type { Difference } from "./values.ts";
 
 /** How often a save starts again because another write came between its read and its patch. */
 const ATTEMPTS_MAX = 5;
@@ -46,6 +47,7 @@ export class RecordForm {
       event.preventDefault();
       if (this.isEdited && !this.#isSaving) void this.#save();
     });
+    session.addEventListener("recovered", () => this.#showState());
     addEventListener("beforeunload", (event) => this.isEdited && event.preventDefault());
   }
 
@@ -53,6 +55,16 @@ export class RecordForm {
     if (this.#shown === undefined) return false;
     const { content, start } = this.#shown;
     return this.#fields.querySelector("[data-changed]") !== null || differences(fieldsOf(content), start).length > 0;
+  }
+
+  /** The unsaved changes, or none if a control has no valid value. */
+  readEdits(): Difference[] {
+    try {
+      return this.#shown === undefined ? [] : differences(fieldsOf(this.#shown.content), this.#shown.read(), ["data"]);
+    } catch (error) {
+      if (error instanceof InputError) return [];
+      throw error;
+    }
   }
 
   show(content: Content, isCurrent: boolean): void {

@@ -10,19 +10,48 @@ export type Child = Node | string;
  */
 export function render(parent: Element, ...children: readonly Child[]): void {
   const present = [...parent.childNodes];
-  for (const [index, child] of children.entries()) {
-    const wanted = typeof child === "string" ? document.createTextNode(child) : child;
-    const old = present[index];
-    if (old === undefined) parent.append(wanted);
-    else if (old.nodeName !== wanted.nodeName) old.replaceWith(wanted);
-    else if (old instanceof Element && wanted instanceof Element) update(old, wanted);
-    else if (old.nodeValue !== wanted.nodeValue) old.nodeValue = wanted.nodeValue;
+  const focusIndex = present.findIndex((node) => node.contains(document.activeElement));
+  const unused = new Map<string, ChildNode[]>();
+  for (const node of present.toReversed()) {
+    const key = keyOf(node);
+    if (!unused.has(key)) unused.set(key, []);
+    unused.get(key)!.push(node);
   }
-  for (const extra of present.slice(children.length)) extra.remove();
+  const nodes = children.map((child) => {
+    const wanted = typeof child === "string" ? document.createTextNode(child) : child;
+    const old = unused.get(keyOf(wanted))?.pop() ?? wanted;
+    if (old instanceof Element && wanted instanceof Element) update(old, wanted);
+    else if (old.nodeValue !== wanted.nodeValue) old.nodeValue = wanted.nodeValue;
+    return old;
+  });
+  for (const node of [...unused.values()].flat()) node.remove();
+  let next = parent.firstChild;
+  for (const node of nodes) {
+    // Moving a node takes the focus from it, so the others move around that one.
+    if (node === next || node === present[focusIndex]) next = node.nextSibling;
+    else parent.insertBefore(node, next);
+  }
+  if (present[focusIndex]?.isConnected === false) focusNear(nodes[focusIndex] ?? nodes.at(-1) ?? parent);
+}
+
+/** Continues at the first control in `place`, or else in the region around it, when the focused element has gone. */
+export function focusNear(place: Node): void {
+  const near = place instanceof Element ? place : place.parentElement;
+  const controls = [...(near?.querySelectorAll<HTMLElement>("a, button, [tabindex]") ?? [])];
+  const control = controls.find((one) => one.checkVisibility()) ?? near?.closest<HTMLElement>("[tabindex]");
+  control?.focus({ preventScroll: true });
+}
+
+/** A redraw reuses nodes with the same key, in their order. A table's rows and columns are known by their headings. */
+function keyOf(node: Node): string {
+  if (!(node instanceof HTMLElement)) return node.nodeName;
+  const heading = node instanceof HTMLTableRowElement ? node.firstElementChild : node;
+  const isHeading = heading?.getAttribute("scope") === (heading === node ? "col" : "row");
+  return `${node.nodeName} ${node.dataset["key"] ?? (isHeading ? heading.textContent : "")}`;
 }
 
 function update(old: Element, wanted: Element): void {
-  if (old.isEqualNode(wanted)) return;
+  if (old === wanted || old.isEqualNode(wanted)) return;
   for (const name of old.getAttributeNames()) if (!wanted.hasAttribute(name)) old.removeAttribute(name);
   for (const { name, value } of wanted.attributes) if (old.getAttribute(name) !== value) old.setAttribute(name, value);
   render(old, ...wanted.childNodes);

@@ -20,11 +20,19 @@ const BLOCK =
   /^(p|h[1-6]|hr|paragraph|heading|horizontalrule|divider|block\w+|\w*quote|\w+block|\w*list|\w+item|table\w*)$/;
 const LINE_BREAK = /^(br|hardbreak|linebreak)$/;
 
-export function readableText(xml: string): string {
+/** The blocks that lines and markers already tell apart. */
+const PLAIN_BLOCK = /^(|p|paragraph|heading|block(group|container)|\w*quote|\w*list|\w+item|table(row|cell)?)$/;
+/** Attributes that markers show, or that only identify a block. */
+const PLAIN_ATTRIBUTE = /^(id|level|tag|checked|listType|start|order)$/;
+const DEFAULT_VALUE = /^(|null|false|default|left|ltr)$/;
+
+/** In the `formatted` style, formatting and the attributes of blocks stay in the text as tags. */
+export function readableText(xml: string, style: "plain" | "formatted" = "plain"): string {
   const root = parse(xml);
   // The root of a rich text has only blocks. One with bare text is a single block with formatting.
   if (root.children.every((child) => typeof child !== "string"))
     for (const child of root.children) child.isBlock = true;
+  if (style === "formatted") addTags(root);
   return linesOf(root).join("\n");
 }
 
@@ -32,12 +40,12 @@ function parse(xml: string): XmlElement {
   const open: XmlElement[] = [{ name: "", attributes: new Map(), children: [], isBlock: true }];
   for (const [text, closes, tag, attributes = ""] of xml.matchAll(TOKEN)) {
     const current = open.at(-1)!;
-    if (tag === undefined) current.children.push(unescape(text));
+    if (tag === undefined) current.children.push(unescapeXml(text));
     else if (closes === "") {
       const name = tag.toLowerCase().replaceAll(/[_-]/g, "");
       const pairs = Array.from(
         attributes.matchAll(ATTRIBUTE),
-        ([, key = "", value = ""]) => [key, unescape(value)] as const,
+        ([, key = "", value = ""]) => [key, unescapeXml(value)] as const,
       );
       const element = { name, attributes: new Map(pairs), children: [], isBlock: BLOCK.test(name) };
       current.children.push(element);
@@ -50,10 +58,21 @@ function parse(xml: string): XmlElement {
   return open[0]!;
 }
 
-function unescape(text: string): string {
+export function unescapeXml(text: string): string {
   return text.replaceAll(/&(#?)(\w+);/g, (all, isCode: string, name: string) =>
     isCode === "" ? (ENTITIES[name] ?? all) : String.fromCodePoint(Number(name)),
   );
+}
+
+function addTags({ name, attributes, children, isBlock }: XmlElement): void {
+  for (const child of children) if (typeof child !== "string") addTags(child);
+  const telling = [...attributes].filter(
+    ([key, value]) => !DEFAULT_VALUE.test(value) && !(isBlock && PLAIN_ATTRIBUTE.test(key)),
+  );
+  if (telling.length === 0 && (PLAIN_BLOCK.test(name) || children.length === 0)) return;
+  const isEmpty = children.length === 0;
+  children.unshift(`<${name}${telling.map(([key, value]) => ` ${key}="${value}"`).join("")}>`);
+  if (!isBlock && !isEmpty) children.push(`</${name}>`);
 }
 
 function linesOf({ name, attributes, children }: XmlElement): string[] {

@@ -1,6 +1,6 @@
 /** The SQL editor and its result table. */
 import { byId, element } from "@yarrow/ui/element";
-import { askIndex, INDEX_TIMEOUT_MS, LatestTask } from "./api.ts";
+import { askIndex, INDEX_TIMEOUT_MS, LatestTask, session } from "./api.ts";
 import { count, formatDuration, printable } from "./format.ts";
 import { documentHref } from "./location.ts";
 import { inputById, render, table } from "./render.ts";
@@ -39,6 +39,7 @@ export function startSqlView(): () => void {
     const body = { sql: editor.value, maxRows: ROWS_MAX, timeoutMs: INDEX_TIMEOUT_MS };
     task.start(async (signal) => showResult(await askIndex<Result>("query", { method: "POST", body, signal })));
   };
+  session.addEventListener("recovered", () => byId("sql-result").querySelector(".error")?.remove());
   editor.value = EXAMPLES.Largest;
   editor.addEventListener("keydown", ({ key, ctrlKey, metaKey }) => {
     if (key === "Enter" && (ctrlKey || metaKey)) run();

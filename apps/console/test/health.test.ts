@@ -52,19 +52,16 @@ it.each([
   ],
   [{ state: "connecting", trouble: { detail: "refused" } }, { state: "down" }],
 ])("a link with %j is shown as %j", (change, shown) => {
-  expect(new LinkTracker().update({ ...HEALTHY, links: [{ ...OPEN, ...change }] }, 0)).toMatchObject([shown]);
+  expect(new LinkTracker().update({ ...HEALTHY, links: [{ ...OPEN, ...change }] })).toMatchObject([shown]);
 });
 
-it("a link that leaves the status is shown as down for a while, unless neighbours change routinely", () => {
-  const afterLoss = (status, nowMs) => {
-    const tracker = new LinkTracker();
-    tracker.update({ ...HEALTHY, links: [OPEN] }, 0);
-    return tracker.update({ ...HEALTHY, ...status }, nowMs);
-  };
-  expect(afterLoss({}, 1_000)).toMatchObject([{ state: "down", version: "0.2.0" }]);
-  expect(afterLoss({}, 3_600_000)).toEqual([]);
-  expect(afterLoss({ membership: { mode: "views" } }, 1_000)).toEqual([]);
-  expect(afterLoss({ links: [{ ...OPEN, peerId: "cd".repeat(16) }] }, 1_000)).toMatchObject([{ state: "synced" }]);
+it("[CON772] a lost link keeps its version, and goes as soon as the status no longer lists it", () => {
+  const tracker = new LinkTracker();
+  tracker.update({ links: [OPEN] });
+  const lost = { ...OPEN, state: "waiting", version: null };
+  expect(tracker.update({ links: [lost] })).toMatchObject([{ state: "down", version: "0.2.0" }]);
+  tracker.update({ links: [OPEN] });
+  expect(tracker.update({ links: [] })).toEqual([]);
 });
 
 it.each([
@@ -87,7 +84,7 @@ it.each([
   ],
 ])("%j is one problem with a remedy", (change, remedy) => {
   const status = { ...HEALTHY, ...change };
-  expect(findProblems(status, new LinkTracker().update(status, 0))).toMatchObject([
+  expect(findProblems(status, new LinkTracker().update(status))).toMatchObject([
     { remedy: expect.stringContaining(remedy) },
   ]);
 });
@@ -128,18 +125,18 @@ it.each([
   [{ search: "shop away" }, ["5", "4"]],
   [{ search: "shop-9" }, ["7", "9"]],
 ])("[SITE7] the list of peers with %j has the rows %j", (selection, ids) => {
-  const rows = listPeers(OFFICE, new LinkTracker().update(OFFICE, 0));
+  const rows = listPeers(OFFICE, new LinkTracker().update(OFFICE));
   const selected = selectPeers(rows, { search: "", column: "State", isReversed: false, ...selection });
   expect(selected.map(({ peerId }) => peerId)).toEqual(ids);
 });
 
 it("[SITE7] the sites that are away or in trouble are problems, and a forgotten one leaves at once", () => {
   const tracker = new LinkTracker();
-  tracker.update({ ...OFFICE, links: [site(4)] }, 0);
-  expect(findProblems(OFFICE, tracker.update(OFFICE, 0))).toMatchObject([
+  tracker.update({ ...OFFICE, links: [site(4)] });
+  expect(findProblems(OFFICE, tracker.update(OFFICE))).toMatchObject([
     { title: "2 links are down", detail: "shop-4 (4): last seen 5 s ago\nshop-5 (5): last seen 9 s ago" },
     { title: "2 other peers need attention", detail: "shop-3 (3): backup\ntill (7): read-only" },
   ]);
   const links = OFFICE.links.filter(({ state }) => state === "open");
-  expect(tracker.update({ ...OFFICE, links }, 0)).toHaveLength(3);
+  expect(tracker.update({ ...OFFICE, links })).toHaveLength(3);
 });

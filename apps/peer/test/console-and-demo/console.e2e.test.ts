@@ -6,86 +6,27 @@ import { userInfo } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { createPeer } from "@yarrow/core";
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import * as Y from "yjs";
-import { launchBrowser } from "@yarrow/browsers/chromium";
 import { sweep } from "@yarrow/testing/rounds";
 import { VERSION } from "../../src/version.ts";
-import { run, Workbench } from "../helpers/command.ts";
+import { run } from "../helpers/command.ts";
+import { bench, expectText, open, openDocument, send, serve, soon, useConsole, write } from "./console-pages.ts";
 import { lowContrast, pageBrightness } from "./contrast.ts";
 
 const MARKUP = `<img src=x onerror="document.title='run'"><b>bold</b>`;
 const ODD_NAME = `a/../${MARKUP} #?%+&\u202e`;
 const NO_BROWSER = { BROWSER: "", DISPLAY: "", WAYLAND_DISPLAY: "", WSL_DISTRO_NAME: "", SSH_CONNECTION: "remote" };
 
-const bench = new Workbench();
-const soon = (look) => expect.poll(look, { interval: 50 });
-let browser;
 let shared;
 
+useConsole();
 beforeAll(async () => {
-  [browser, shared] = await Promise.all([launchBrowser(), serve("shared")]);
+  shared = await serve("shared");
   const names = Array.from({ length: 120 }, (_, index) => `list/${String(index).padStart(3, "0")}`);
   await Promise.all(names.map((name) => write(shared, name, `entry ${name}`)));
   await write(shared, ODD_NAME, `needle ${MARKUP}`, MARKUP);
 });
-afterAll(async () => {
-  await browser?.close();
-  await bench.clean();
-});
-
-async function serve(name, ...more) {
-  const data = join(bench.folder, name);
-  const admin = more.includes("--admin") ? [] : ["--admin", "127.0.0.1:0"];
-  const process = await bench.start([
-    "serve",
-    "--data",
-    data,
-    "--listen",
-    "127.0.0.1:0",
-    "--cluster",
-    "test",
-    ...admin,
-    ...more,
-  ]);
-  return { ...process.announced, process, data, token: readFileSync(join(data, "admin.token"), "utf8").trim() };
-}
-
-async function send(peer, method, query, body, type = "text/plain") {
-  const headers = { authorization: `Bearer ${peer.token}`, "content-type": type };
-  const response = await fetch(`${peer.admin}/documents/?${new URLSearchParams(query)}`, { method, headers, body });
-  expect(response.status, await response.text()).toBe(200);
-}
-
-function write(peer, name, text, root = "text") {
-  return send(peer, "PUT", { name, root, overwrite: true }, text);
-}
-
-/** Opens a page. The test fails if the page throws, breaks its security policy or sends a write without `writes`. */
-async function open(url, { writes, ...options } = {}) {
-  const context = await browser.newContext({ viewport: { width: 1280, height: 900 }, ...options });
-  context.setDefaultTimeout(0);
-  const page = await context.newPage();
-  const faults = [];
-  page.on("pageerror", (error) => faults.push(error.message));
-  page.on("console", (line) => /Content.Security.Policy|Trusted/.test(line.text()) && faults.push(line.text()));
-  page.on("request", (sent) => {
-    if (sent.method() !== "GET" && !/\/(query|links\/probe|console\/token)(\?|$)/.test(sent.url()))
-      (writes ?? faults).push([sent.method(), sent.postDataJSON()]);
-  });
-  onTestFinished(async () => {
-    await context.close();
-    expect(faults).toEqual([]);
-  });
-  await page.goto(url);
-  return page;
-}
-
-function openDocument(peer, name, options) {
-  return open(`${peer.admin}/console/#${new URLSearchParams({ view: "documents", name })}`, options);
-}
-
-const expectText = (page, selector, text) => soon(() => page.locator(selector).first().innerText()).toContain(text);
 
 const tabsOf =
   (page) =>
