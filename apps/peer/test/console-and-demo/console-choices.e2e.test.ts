@@ -24,8 +24,8 @@ const api = async (...asked) => (await request(...asked)).json();
 const conflictsOf = async (name) => (await api("GET", `conflicts/${name}`)).conflicts;
 const patch = (name, fields, to = peer) => send(to, "PATCH", { name, root: "data" }, JSON.stringify(fields), JSON_TYPE);
 const merge = (name, doc) => send(peer, "POST", { name }, Y.encodeStateAsUpdate(doc), "application/octet-stream");
-const marksIn = (page, place) => soon(() => page.locator(`${place} :is(del, ins)`).allInnerTexts());
-const focusOf = (page) => soon(() => page.evaluate(() => document.activeElement.innerText));
+const expectMarks = (page, place) => soon(() => page.locator(`${place} :is(del, ins)`).allInnerTexts());
+const expectFocus = (page) => soon(() => page.evaluate(() => document.activeElement.innerText));
 const choose = (page, action) => page.locator(`[data-action="${action}"]:visible`).first().click();
 
 /** The second value wins. */
@@ -54,10 +54,10 @@ describe("a choice", () => {
     await collide(name, { terms: `Draft. ${TERMS} pay 100` }, { terms: `Final. ${TERMS} pay 900` });
     await collide(`${name}-space`, { status: "ok " }, { status: "ok" });
     const page = await edit(name, options);
-    await marksIn(page, "#reader").toEqual(["Final", "900", "Draft", "100"]);
+    await expectMarks(page, "#reader").toEqual(["Final", "900", "Draft", "100"]);
     for (const action of ["dismiss", "restore"]) {
       await choose(page, action);
-      await marksIn(page, "dialog").toEqual(["Final", "900", "Draft", "100"]);
+      await expectMarks(page, "dialog").toEqual(["Final", "900", "Draft", "100"]);
       expect(await page.innerText("dialog")).not.toContain(TERMS);
       await page.check("dialog .check input");
       expect(await page.innerText("dialog")).toContain(`Draft. ${TERMS} pay 100`);
@@ -66,7 +66,7 @@ describe("a choice", () => {
       await page.waitForSelector("dialog", { state: "detached" });
     }
     await page.click('[data-view="conflicts"]');
-    await marksIn(page, `#conflicts .conflict:has(a:text-is("${name}-space"))`).toEqual(["␣"]);
+    await expectMarks(page, `#conflicts .conflict:has(a:text-is("${name}-space"))`).toEqual(["␣"]);
   });
 
   test("[CON770] shows each side of a joined word, and that dismissing discards both", async () => {
@@ -97,7 +97,7 @@ describe("a choice", () => {
     await sortedMarks("dialog ins").toEqual(["15", "20"]);
     await page.keyboard.press("Escape");
     await page.click('.conflict:has(ins:text-is("20")) [data-action="restore"]');
-    await marksIn(page, "dialog").toEqual(["25", "20"]);
+    await expectMarks(page, "dialog").toEqual(["25", "20"]);
     await page.click("dialog .primary");
     await expectText(page, "#content", "Give 20 mg.");
     await soon(() => page.innerText("#reader-conflicts")).toBe("");
@@ -119,7 +119,7 @@ describe("a choice", () => {
     const page = await openDocument(peer, name);
     await page.click("#reader-versions button");
     await expectText(page, "dialog tbody", "Pay the <bold>annual</bold> fee to R&D");
-    await marksIn(page, "dialog").toEqual(["<bold>", "</bold>"]);
+    await expectMarks(page, "dialog").toEqual(["<bold>", "</bold>"]);
   });
 
   test("[CON770] compares an earlier state with the present one, also for a reader", async () => {
@@ -131,7 +131,7 @@ describe("a choice", () => {
     const page = await openDocument(peer, "desk");
     await page.locator("#history-slider").fill("0");
     await page.click("#reader-restore:text-is('Compare')");
-    await marksIn(page, "dialog").toEqual(["dark", "light"]);
+    await expectMarks(page, "dialog").toEqual(["dark", "light"]);
     expect(await page.locator("dialog button").allInnerTexts()).toEqual(["Close"]);
   });
 
@@ -139,18 +139,18 @@ describe("a choice", () => {
     await patch("lamp", { colour: "red" });
     const page = await edit("lamp");
     await page.click("#reader-delete");
-    await marksIn(page, "dialog").toEqual(["red"]);
+    await expectMarks(page, "dialog").toEqual(["red"]);
     await page.keyboard.press("Escape");
     await page.fill('#record [aria-label="colour"]', "blue");
     await page.click("#reader-close");
-    await marksIn(page, "dialog").toEqual(["red", "blue"]);
+    await expectMarks(page, "dialog").toEqual(["red", "blue"]);
   });
 
   test.each(["dismiss", "restore"])("[CON771] to %s a conflict fails if the document has changed", async (action) => {
     await collide(action, { price: 5 }, { price: 6 });
     const page = await edit(action);
     await choose(page, action);
-    await marksIn(page, "dialog").toEqual(["6", "5"]);
+    await expectMarks(page, "dialog").toEqual(["6", "5"]);
     await patch(action, { price: 7 });
     await page.click("dialog .primary");
     await expectText(page, "dialog .notice", "The document has changed");
@@ -158,7 +158,7 @@ describe("a choice", () => {
     await page.keyboard.press("Escape");
     await soon(() => page.evaluate(() => document.activeElement.dataset.action)).toBe(action);
     await page.keyboard.press("Enter");
-    await marksIn(page, "dialog").toEqual(["7", "5"]);
+    await expectMarks(page, "dialog").toEqual(["7", "5"]);
     await page.click("dialog .primary");
     await soon(() => conflictsOf(action)).toEqual([]);
   });
@@ -197,7 +197,7 @@ describe("the keyboard's focus", () => {
     await page.focus("#results tbody a");
     await patch("rows/a", { price: 2 });
     await soon(() => page.locator("#results tbody a").allInnerTexts()).toEqual(["a", "m"]);
-    await focusOf(page).toBe("m");
+    await expectFocus(page).toBe("m");
   });
 
   test("[CON773] stays on its conflict, and goes to the next one when that is resolved", async () => {
@@ -209,7 +209,7 @@ describe("the keyboard's focus", () => {
     await page.keyboard.press("Enter");
     await expectText(page, "dialog", "zz/m stays");
     await page.click("dialog .primary");
-    await focusOf(page).toBe("zz/n");
+    await expectFocus(page).toBe("zz/n");
   });
 
   test("[CON773] stays among the document's buttons after a deletion", async () => {
