@@ -1,4 +1,4 @@
-/** The record engine's only access to time, random ids, requests, storage and other tabs. A simulation can replace it. */
+/** The record engine's only access to time, random ids, requests, storage and other tabs. */
 import { uint32 } from "lib0/random";
 import type { ClientInternals } from "../document/internals.ts";
 import { newCopyId } from "../document/offline-copy.ts";
@@ -24,7 +24,7 @@ export interface Environment {
 }
 
 export function environmentOf(client: ClientInternals): Environment {
-  return client.shared<Environment>("record environment", () => ({
+  return {
     now: () => Date.now(),
     after(delayMs, run) {
       const timer = setTimeout(run, delayMs);
@@ -36,5 +36,5 @@ export function environmentOf(client: ClientInternals): Environment {
     newRequests: (prefix, token) => new Requests(client, token, prefix),
     storage: client.storage,
     forgotten: client.forgotten,
-  }));
+  };
 }

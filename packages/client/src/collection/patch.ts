@@ -28,6 +28,6 @@ export function copyOf(patch: unknown): unknown {
 }
 
 /** `place` gives new nested objects the same ids on every device. Throws if the patch is invalid. */
-export function applyPatch(doc: Y.Doc, patch: object, place: { name: string; incarnation: number } | undefined): void {
+export function applyPatch(doc: Y.Doc, patch: object, place: { name: string; incarnation: number }): void {
   applySharedPatch(doc, patch, place);
 }

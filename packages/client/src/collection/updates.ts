@@ -5,6 +5,7 @@
  * deletion and find no conflict. So whatever the device may send is merged as bytes, or is checked with `addsDeletions`.
  */
 import * as Y from "yjs";
+import { concat } from "../wire/multiplexer.ts";
 import { borrow, derivedFrom, isWhole, load, outlineOf } from "./loaded.ts";
 import { readOutline } from "./patch.ts";
 
@@ -78,15 +79,11 @@ function isCompact(state: Uint8Array, doc: Y.Doc): boolean {
   return outline.omits(readOutline(Y.encodeStateAsUpdate(doc, Y.encodeStateVector(doc)))!);
 }
 
-/** The structs of `doc` that `known` lacks, with the delete set of an update that has no structs. */
-function encodeWith(doc: Y.Doc, deletes: Uint8Array, known?: Uint8Array): Uint8Array {
+/** The structs of `doc`, with the delete set of an update that has no structs. */
+function encodeWith(doc: Y.Doc, deletes: Uint8Array): Uint8Array {
   // An update without structs is a zero, followed by its delete set.
   const end = 1 - Y.encodeStateAsUpdate(doc, Y.encodeStateVector(doc)).length;
-  const [structs, listed] = [Y.encodeStateAsUpdate(doc, known).subarray(0, end), deletes.subarray(1)];
-  const result = new Uint8Array(structs.length + listed.length);
-  result.set(structs);
-  result.set(listed, structs.length);
-  return result;
+  return concat([Y.encodeStateAsUpdate(doc).subarray(0, end), deletes.subarray(1)]);
 }
 
 /** Whether `result` lists or leaves out any content that none of its sources does. */

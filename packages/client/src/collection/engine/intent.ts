@@ -20,7 +20,7 @@ export function patchCall(engine: Engine, caller: Caller, name: string, patch: o
   // Patches that have begun without a base stay so, even if a row has arrived below them.
   if (planPatch(known, feed.reach === "offline") === "row" && (view.isBound || !patches.length)) {
     const isStale = !rows.isFollowed(name) && feed.reach !== "connected";
-    const isBorrowed = caller.expectsAnswerFor(name) && caller.sightOf(name) !== "record";
+    const isBorrowed = caller.expectsAnswerFor(name) && !caller.hasShown(name);
     const mode = isStale || isBorrowed ? "forced" : undefined;
     return { ...call, base: view.base, shown: namedPart(view.value!, patch), mode, isUnlisted: !engine.isListed(name) };
   }
@@ -61,7 +61,7 @@ function knowledgeOf(engine: Engine, caller: Caller, name: string): Knowledge {
   const { feed } = caller;
   const { base, isBound } = queue.viewOf(name);
   const { calls } = inEffect(queue.get(name));
-  const isShown = (): boolean => caller.sightOf(name) === "record" || lists.showsUnconfirmed(name);
+  const isShown = (): boolean => caller.hasShown(name) || lists.showsUnconfirmed(name);
   const isAnswered = !caller.expectsAnswerFor(name);
   if (isBound) return "record";
   if (base && calls.length) return isShown() ? "record" : "patched";

@@ -25,7 +25,7 @@ export class OpenLists {
 
   /** Whether a list has shown the device's copy of the record, and has had no answer from a peer for it. */
   showsUnconfirmed(name: string): boolean {
-    return [...this.#openedAt.keys()].some((list) => !list.hasAnswerFor(name) && list.sightOf(name) === "record");
+    return [...this.#openedAt.keys()].some((list) => !list.hasAnswerFor(name) && list.hasShown(name));
   }
 
   /** Whether a list is open for which the token function has given the token. */
