@@ -65,3 +65,15 @@ it("[LINE341] typing adds no frame, and is acknowledged once in 64 KiB", async (
   expect(batches.filter((size) => size !== HEADER_BYTES + 100)).toEqual([HEADER_BYTES]);
   expect(batches).toHaveLength(1_001);
 });
+
+it("[LINE720] a channel that closes sends its last edits at once, and leaves another one's large message paced", async () => {
+  const sent = { 1: 0, 2: 0 };
+  const client = new Multiplexer(ignore, ignore, (channel, _kind, payload) => (sent[channel] += payload.length));
+  client.isPaced = true;
+  client.send(1, MESSAGE, new Uint8Array(WINDOW_BYTES));
+  await Promise.resolve();
+  client.send(2, MESSAGE, new Uint8Array(10_000));
+  client.close(2);
+  expect(sent[2]).toBe(10_000);
+  expect(sent[1]).toBeLessThan(WINDOW_BYTES / 4);
+});

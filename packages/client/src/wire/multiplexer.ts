@@ -102,8 +102,7 @@ export class Multiplexer {
 
   /** Closes a channel without waiting for the window. Its messages that do not fit into the window are dropped. */
   close(channel: number, payload: Uint8Array = EMPTY): void {
-    // A client's last edits get the whole window.
-    this.#flush(!this.peer && this.#queues.has(channel));
+    this.#flush(this.peer ? undefined : channel);
     this.#queues.delete(channel);
     this.#writeAlone([channel, CLOSE, payload]);
   }
@@ -157,8 +156,9 @@ export class Multiplexer {
     return fitsPace && this.#bytesInTransit < WINDOW_BYTES;
   }
 
-  #flush(ignoresPace?: boolean): void {
-    while (this.#queues.size && this.#hasRoom(ignoresPace)) {
+  /** The last edits of a `closing` channel get the whole window. Once they have left, the other channels are paced again. */
+  #flush(closing?: number): void {
+    while (this.#queues.size && this.#hasRoom(this.#queues.has(closing!))) {
       const batch: Frame[] = [];
       const limit = this.#bytesInTransit + Math.min(this.#pacedWindow / 4, this.peer ? Infinity : BATCH_BYTES);
       while (this.#queues.size && this.#bytesInTransit < limit) {
