@@ -6,7 +6,7 @@
  * Repeating each part until it finds its peer is the last resort, for a body that is too large for a proxy.
  */
 import { clientError } from "../base/store.ts";
-import { connectionFreed } from "../net/connection-reuse.ts";
+import { turnOfPart } from "../net/uplink.ts";
 import { notFromPeer } from "../net/requester.ts";
 import type { Answer, Call, RequestError, Requester } from "../net/requester.ts";
 import { STATUS_MISDIRECTED } from "../wire/codes.ts";
@@ -134,7 +134,7 @@ export class PartSender {
     // The first part is small, because it is wasted if the token has expired or the peer takes no parts.
     const body = bytes.slice(offset, offset + (upload ? this.#partBytes : BODY_PART_BYTES_MIN));
     const query = { ...call.query, length: bytes.length, ...(upload && { upload, offset }) };
-    await connectionFreed();
+    await turnOfPart();
     const startedAt = performance.now();
     const answer = await this.#send(path, { ...call, query, body, uploadMsMax: BODY_PART_MS_MAX });
     if (offset + body.length === bytes.length) return answer;

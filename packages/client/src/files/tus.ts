@@ -3,7 +3,7 @@
  * only a few seconds. That reveals a silent line, and passes proxies' limits on size and time.
  */
 import { clientError } from "../base/store.ts";
-import { connectionFreed } from "../net/connection-reuse.ts";
+import { turnOfPart } from "../net/uplink.ts";
 import { notFromPeer } from "../net/requester.ts";
 import type { Answer, Call, RequestError, Requester } from "../net/requester.ts";
 import { toBase64 } from "../wire/base64.ts";
@@ -83,7 +83,7 @@ export class TusSender {
     offset: number,
     body: Uint8Array<ArrayBuffer>,
   ): Promise<Answer> {
-    await connectionFreed();
+    await turnOfPart();
     const startedAt = performance.now();
     const headers = { ...TUS, "content-type": "application/offset+octet-stream", "upload-offset": String(offset) };
     const call = { method: "PATCH", headers, body, waitMs: PART_MS, uploadMsMax: PART_MS_MAX };

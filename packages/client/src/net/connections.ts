@@ -26,6 +26,7 @@ import {
 } from "../wire/multiplexer.ts";
 import { HttpTransport } from "./http-transport.ts";
 import type { Transport } from "./http-transport.ts";
+import { uplink } from "./uplink.ts";
 
 const SESSION_SUBPROTOCOL = "yarrow.v1";
 
@@ -203,7 +204,7 @@ export class Connection {
       (bytes) => transport.send(bytes),
       // A listener that throws must not cost other documents the rest of the batch.
       (...frame) => queueMicrotask(() => this.#handle(...frame)),
-      (id, sentKind) => sentKind === PART && this.#noteTurn(id),
+      (id, sentKind) => this.#noteSent(id, sentKind),
     );
     for (const [id, [, request]] of this.#channels) this.#multiplexer.send(id, OPEN, request);
     for (const opened of this.#waiting) {
@@ -211,6 +212,14 @@ export class Connection {
       this.#dialled();
       opened();
     }
+  }
+
+  #noteSent(id: number, kind: number): void {
+    const [channel] = this.#channels.get(id) ?? [];
+    if (kind === PART) {
+      uplink.sender = channel;
+      this.#noteTurn(id);
+    } else if (uplink.sender === channel) uplink.sender = undefined;
   }
 
   #noteTurn(id: number): void {

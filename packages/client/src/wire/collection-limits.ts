@@ -99,6 +99,8 @@ export const BODY_PART_BYTES_MAX = 524_288;
 /** How long such a part should take, and how long it may take while its peer passes readiness checks. */
 export const BODY_PART_MS = 4_000;
 export const BODY_PART_MS_MAX = 20_000;
+/** How long such a part, or one of a file, waits for a document's large message. */
+export const BODY_PART_YIELD_MS_MAX = 30_000;
 /** Time between the checks of a write that waits for the offline store. */
 export const ATTEMPT_NOTE_MS = 1_000;
 /** Time between attempts to send a refused write. Each attempt sends one record, and its success releases the others. */

@@ -36,6 +36,24 @@ describe("a device", () => {
     return { sizes, sent: sizes.reduce((sum, size) => sum + size) };
   }
 
+  it("[COL720] sends the parts of a write after a document's large message", async () => {
+    const peer = await startPeer({ authorize, query: false });
+    const { client, pumps } = await loadPumps([peer]);
+    const note = client.open("note");
+    await until(() => note.state.connection === "connected");
+    const frames = vi.spyOn(WebSocket.prototype, "send");
+    onTestFinished(() => frames.mockRestore());
+    let sentBeforeParts;
+    intercept((url, _body, send) => {
+      if (url.includes("length=")) sentBeforeParts ??= frames.mock.calls.reduce((sum, [one]) => sum + one.length, 0);
+      return send();
+    });
+    note.doc.getText("text").insert(0, TEXT);
+    await pumps.patch("pumps/1", { text: TEXT });
+    await Promise.all([note.saved(), pumps.saved()]);
+    expect(sentBeforeParts).toBeGreaterThan(TEXT.length);
+  });
+
   it("[COL350] saves a write that outlasts its tokens", async () => {
     // A token lasts for as long as the line takes to carry this much.
     const LIFE_BYTES = 1.2 * BODY_PART_BYTES_MAX;
