@@ -2,10 +2,11 @@
  * The rule for all text: after a merge, a word that both sides have changed must be the word of one of them. Otherwise it
  * is a join. Two additions that merely touch are none, unless they join two numbers or repeat each other.
  */
-import { between, editsOf, endOf, spreadOf, startOf } from "./side-edits.ts";
-import type { Replacement, SideEdits, Spread } from "./side-edits.ts";
+import { possibleAdditions } from "./possible-additions.ts";
+import { editsOf, endOf, startOf, without } from "./side-edits.ts";
+import type { Replacement, SideEdits } from "./side-edits.ts";
 import { isNumber } from "./split-words.ts";
-import { BASE, MERGED, MergedText, ONE, OTHER } from "./stretches.ts";
+import { BASE, MERGED, MergedText, ONE, OTHER, between } from "./stretches.ts";
 import type { Reading, Run, Stretch } from "./stretches.ts";
 
 /** A word, or a passage that one side has rewritten. Text that a side has only added is no part of `merged`. */
@@ -19,20 +20,36 @@ export interface Join {
   readonly at: number;
   /** Set if two longer additions meet in this word. Both must stay, so a choice only puts a space before this offset. */
   readonly seam?: number;
-  /** How many characters at the start and at the end of each side are another user's additions. */
-  readonly borrowed?: Both<readonly [start: number, end: number]>;
+  /** How many characters at the start of each side are another user's additions. */
+  readonly borrowed?: Both<number>;
+  readonly doubts?: readonly Doubt[];
 }
 
-/** For each writer, one run for each of these offsets, in which both sides have made only that writer's edits. */
-export type LoneWriters = (offsets: readonly number[]) => Iterable<readonly Run[]>;
+/** A new character of a word that may only have been added, and is partly in `merged`. A side that lacks it must not be restored. */
+export interface Doubt {
+  readonly offset: number;
+  /** Set if there is no doubt once it is known that the word's writer has deleted these characters. */
+  readonly unlessDeleted?: readonly number[];
+}
+
+/** One run for each offset, in which both sides have made only one writer's edits. */
+export interface LoneWriter {
+  readonly runs: readonly Run[];
+  /** Whether its update has edits of other users here, whose deletions `runs` then includes. */
+  readonly sharesUpdate: "no" | "maybe" | "yes";
+}
+
+/** Reads `offsets` for each writer of the stretch among them. */
+export type LoneWriters = (offsets: readonly number[], stretch: readonly number[]) => Iterable<LoneWriter>;
 
 interface Additions extends Pick<SideEdits, "added" | "shifted"> {
-  /** Like `shifted`, but they follow the disputed word. */
-  readonly trailing: readonly Reading[];
+  readonly possible: readonly Reading[];
 }
 
 type Both<T> = readonly [one: T, other: T];
 
+/** The views of what a `LoneWriter` has inserted. */
+export const INSERTED: number = ONE | OTHER | MERGED;
 const SIDES = [ONE, OTHER] as const;
 
 /**
@@ -68,47 +85,56 @@ function joinIn(text: MergedText, stretch: Stretch, writers?: LoneWriters): Join
       edits.some(({ replacements }) => replacements.length > 0) ? stretch.offsets : stretch.offsets.filter(isAdded),
     );
   if (unwritten.some(changesOldWord) || haveRivals(edits, merged)) {
-    const additions = writers === undefined ? additionsOf(edits) : loneAdditionsOf(stretch, writers);
-    const disputed = stretch.offsets.filter((offset) => !additions.added.has(offset));
-    return withShifted(text, joinOf(text, stretch, disputed), additions);
+    if (writers !== undefined) return restorableJoinOf(text, stretch, writers);
+    const disputed = stretch.offsets.filter((offset) => !isAdded(offset));
+    return withShifted(
+      text,
+      joinOf(text, stretch, disputed),
+      edits.flatMap(({ shifted }) => shifted),
+    );
   }
-  const [ones, others] = [edits[0].addedWords, edits[1].addedWords];
-  return unwritten.map((word) => seamIn(text, stretch, word, [ones, others])).find((join) => join !== undefined);
+  const added = [edits[0].addedWords, edits[1].addedWords] as const;
+  return unwritten.map((word) => seamIn(text, stretch, word, added)).find((join) => join !== undefined);
 }
 
-/** What each writer has only added. The edits of other users must not make that a part of a replacement. */
-function loneAdditionsOf(whole: Stretch, writers: LoneWriters): Additions {
-  // A writer may have seen characters that no reading shows.
-  const offsets = between(whole.offsets[0]!, whole.offsets.at(-1)! + 1);
-  const all = [...writers(offsets)].map((runs) => {
-    const alone = new MergedText(runs);
-    const edits = [...alone.stretches()].map((stretch) => editsOf(alone, stretch, ONE));
-    const spreads = edits.flatMap(({ replacements }) => replacements.flatMap((one) => spreadOf(alone, ONE, one) ?? []));
-    return withSpreads(additionsOf(edits), spreads);
+/** Leaves out what each writer has only added. The edits of other users must not make that a part of a replacement. */
+function restorableJoinOf(text: MergedText, stretch: Stretch, writers: LoneWriters): Join {
+  const offsets = text.around(stretch);
+  const all = [...writers(offsets, stretch.offsets)].map((writer) => ({
+    ...writer,
+    ...additionsIn(writer.runs, offsets),
+  }));
+  const added = new Set(all.flatMap((one) => [...one.added]));
+  const disputed = stretch.offsets.filter((offset) => !added.has(offset));
+  const inStretch = new Set(stretch.offsets);
+  const isHere = (reading: Reading): boolean => reading.offsets.some((offset) => inStretch.has(offset));
+  const shifted = all.flatMap((one) => one.shifted).filter(isHere);
+  const join = withShifted(text, joinOf(text, stretch, disputed), shifted);
+  const removed = new Set(join.merged.offsets);
+  const sides = join.sides.map((side) => new Set(side.offsets));
+  const isAtRisk = (word: readonly number[]): boolean =>
+    word.some((offset) => removed.has(offset)) && word.some((offset) => sides.some((side) => !side.has(offset)));
+  const doubts = all.flatMap(({ runs, sharesUpdate, possible }): Doubt[] => {
+    const word = possible.find((one) => isAtRisk(one.offsets));
+    if (word !== undefined) return [{ offset: word.offsets.find((offset) => !text.shows(BASE, offset))! }];
+    const offset = offsets.find((one, at) => runs[at]!.views === INSERTED && isAtRisk([one]));
+    if (offset === undefined || sharesUpdate === "no") return [];
+    const unlessDeleted = offsets.filter((_, at) => runs[at]!.views === BASE);
+    return [sharesUpdate === "yes" ? { offset } : { offset, unlessDeleted }];
   });
-  const inText = (own: Iterable<number>): number[] => [...own].map((at) => offsets[at]!);
+  return { ...join, doubts };
+}
+
+/** `runs` are those of a `LoneWriter`, and `offsets` their places in the whole text. */
+function additionsIn(runs: readonly Run[], offsets: readonly number[]): Additions {
+  const alone = new MergedText(runs);
+  const edits = [...alone.stretches()].map((stretch) => editsOf(alone, stretch, ONE));
+  const inText = (own: readonly number[]): number[] => own.map((at) => offsets[at]!);
   const readingInText = (own: Reading): Reading => ({ text: own.text, offsets: inText(own.offsets) });
   return {
-    added: new Set(all.flatMap(({ added }) => inText(added))),
-    shifted: all.flatMap(({ shifted }) => shifted.map(readingInText)),
-    trailing: all.flatMap(({ trailing }) => trailing.map(readingInText)),
-  };
-}
-
-function additionsOf(edits: readonly SideEdits[]): Additions {
-  return {
-    added: new Set(edits.flatMap(({ added }) => [...added])),
-    shifted: edits.flatMap(({ shifted }) => shifted),
-    trailing: [],
-  };
-}
-
-function withSpreads({ added, shifted }: Additions, spreads: readonly Spread[]): Additions {
-  const inSpreads = new Set(spreads.flatMap(({ offsets }) => offsets));
-  return {
-    added: new Set([...added].filter((offset) => !inSpreads.has(offset))),
-    shifted: [...shifted, ...spreads.map(({ before }) => before)],
-    trailing: spreads.map(({ after }) => after),
+    added: new Set(edits.flatMap(({ added }) => inText([...added]))),
+    shifted: edits.flatMap(({ shifted }) => shifted.map(readingInText)),
+    possible: possibleAdditions(alone, ONE, edits).map(readingInText),
   };
 }
 
@@ -125,12 +151,8 @@ function hasLostWords({ replacements }: SideEdits): boolean {
   return replacements.some((one) => lostIn(one).length > 0);
 }
 
-/** By text, because an editor may rewrite characters of a word that its user has left alone. */
 function lostIn({ old, fresh }: Replacement): string[] {
-  const left = Map.groupBy(fresh, ({ text }) => text);
-  const lost: string[] = [];
-  for (const { text } of old) if (left.get(text)?.pop() === undefined) lost.push(text);
-  return lost;
+  return without(old, fresh).map(({ text }) => text);
 }
 
 /** Whether both have replaced one old word, or one has replaced it in the middle of a passage that the other has removed. */
@@ -160,23 +182,17 @@ function haveRivals([one, other]: Both<SideEdits>, merged: readonly Reading[]): 
 }
 
 /** A shifted addition shares characters with the disputed word, so it cannot stay. The other side includes it instead. */
-function withShifted(text: MergedText, join: Join, { shifted, trailing }: Additions): Join {
-  const sideOf = (at: 0 | 1): { reading: Reading; borrowed: readonly [number, number] } => {
-    const isLacked = (offset: number): boolean => !text.shows(BASE, offset) && !text.shows(SIDES[at], offset);
-    const lackedOf = (additions: readonly Reading[]): Reading =>
-      concatenated(
-        additions
-          .filter(({ offsets }) => offsets.some(isLacked))
-          .toSorted((left, right) => startOf([left]) - startOf([right])),
-      );
-    const [before, after] = [lackedOf(shifted), lackedOf(trailing)];
-    return {
-      reading: concatenated([before, join.sides[at], after]),
-      borrowed: [before.offsets.length, after.offsets.length],
-    };
+function withShifted(text: MergedText, join: Join, shifted: readonly Reading[]): Join {
+  const inOrder = shifted.toSorted((left, right) => startOf([left]) - startOf([right]));
+  const lackedBy = (side: number): Reading =>
+    concatenated(inOrder.filter(({ offsets }) => offsets.some((offset) => !text.shows(BASE | side, offset))));
+  const one = lackedBy(ONE);
+  const other = lackedBy(OTHER);
+  return {
+    ...join,
+    sides: [concatenated([one, join.sides[0]]), concatenated([other, join.sides[1]])],
+    borrowed: [one.offsets.length, other.offsets.length],
   };
-  const [one, other] = [sideOf(0), sideOf(1)];
-  return { ...join, sides: [one.reading, other.reading], borrowed: [one.borrowed, other.borrowed] };
 }
 
 function concatenated(parts: readonly Reading[]): Reading {
@@ -221,7 +237,8 @@ function withoutCommonSpaces(readings: readonly Reading[]): Reading[] {
     const [first, ...rest] = readings.map(({ text }) => pattern.exec(text)?.[0] ?? "");
     return rest.every((spaces) => spaces === first) ? first!.length : 0;
   };
-  const [leading, trailing] = [common(/^\s+(?=\S)/), common(/(?<=\S)\s+$/)];
+  const leading = common(/^\s+(?=\S)/);
+  const trailing = common(/(?<=\S)\s+$/);
   return readings.map(({ text, offsets }) => ({
     text: text.slice(leading, text.length - trailing),
     offsets: offsets.slice(leading, text.length - trailing),

@@ -3,8 +3,9 @@
  * typing makes one insertion, so the text has to decide: a word is replaced by one word, and a passage by as many
  * sentences as it had. The rest is an addition, which no choice removes.
  */
+import { countWhile } from "../model/search.ts";
 import { isNumber, isUnspaced } from "./split-words.ts";
-import { BASE } from "./stretches.ts";
+import { BASE, between } from "./stretches.ts";
 import type { MergedText, Reading, Stretch } from "./stretches.ts";
 
 /** Adjacent old words that a side no longer has, and the words that it has in their place, if any. */
@@ -29,29 +30,23 @@ export interface SideEdits {
   readonly shifted: readonly Reading[];
 }
 
-/** The words over which the characters of one old word are spread. */
-export interface Spread {
-  readonly offsets: readonly number[];
-  /** The additions on each side of the word that counts as the replacement, with their separators. */
-  readonly before: Reading;
-  readonly after: Reading;
-}
-
 const SENTENCE_END = /[\n。！？]|[.!?]\S*\s/u;
 /** A skin tone, a joiner or a combining mark changes the character before it, and cannot stand alone. */
 const EXTENDS_CHARACTER = /^(?:\p{Emoji_Modifier}|\u200D|\p{M})/u;
 
 export function editsOf(text: MergedText, stretch: Stretch, side: number): SideEdits {
-  const [base, own] = [stretch.words.get(BASE)!, stretch.words.get(side)!];
+  const base = stretch.words.get(BASE)!;
+  const own = stretch.words.get(side)!;
   const inBase = new Set(base);
   const kept = new Set(own.filter((word) => inBase.has(word)));
-  const [olds, news] = [splitAt(base, kept), splitAt(own, kept)];
-  const replacements = olds.flatMap((old, at) => {
+  const news = splitAt(own, kept);
+  const replacements = splitAt(base, kept).flatMap((old, at) => {
     if (old.length === 0) return [];
-    const fresh = replacing(text, side, old, news[at]!);
+    const written = withoutEarlierWords(text, old, news[at]!);
+    const fresh = replacing(text, side, old, written);
     const isShifted =
       old.length === 1 && fresh.length > 1 && fresh.at(-1)!.text.startsWith(text.read(BASE, fresh[0]!.offsets).text);
-    return { old, fresh, written: news[at]!, shifted: isShifted ? fresh.slice(0, -1) : [] };
+    return { old, fresh, written, shifted: isShifted ? fresh.slice(0, -1) : [] };
   });
   const replaced = new Set(replacements.flatMap(({ fresh }) => fresh));
   const inserted = stretch.offsets.filter((offset) => text.shows(side, offset) && !text.shows(BASE, offset));
@@ -69,29 +64,10 @@ export function editsOf(text: MergedText, stretch: Stretch, side: number): SideE
   };
 }
 
-/**
- * A minimal diff keeps letters of an old word wherever they happen to fit, such as the "n" of "Monday" in "Friday and
- * Sunday". They then do not show which word replaces it, so that is the first one that is like it, or else the first.
- */
-export function spreadOf(text: MergedText, side: number, replacement: Replacement): Spread | undefined {
-  const { old, fresh, written, shifted } = replacement;
-  if (old.length > 1 || fresh.length < 2 || shifted.length > 0) return undefined;
-  const word = written.find(likenessTo(old)) ?? written[0]!;
-  // A side that only divides a word, as from "10mg" to "15 mg", has added none.
-  const hasNewCharacter = ({ offsets }: Reading): boolean => offsets.some((offset) => !text.shows(BASE, offset));
-  if (!fresh.some((other) => other !== word && hasNewCharacter(other))) return undefined;
-  const start = Math.min(startOf(fresh), startOf([word]));
-  const end = Math.max(endOf(fresh), endOf([word]));
-  return {
-    offsets: between(start, end),
-    before: text.read(side, between(start, startOf([word]))),
-    after: text.read(side, between(endOf([word]), end)),
-  };
-}
-
-/** The offsets from `start` up to `end`, which is left out. */
-export function between(start: number, end: number): number[] {
-  return Array.from({ length: end - start }, (_, at) => start + at);
+/** Compares by text, because an editor may rewrite characters of a word that its user has left alone. */
+export function without(words: readonly Reading[], others: readonly Reading[]): Reading[] {
+  const left = Map.groupBy(others, ({ text }) => text);
+  return words.filter(({ text }) => left.get(text)?.pop() === undefined);
 }
 
 export function startOf(words: readonly Reading[]): number {
@@ -111,26 +87,35 @@ function splitAt(words: readonly Reading[], kept: ReadonlySet<Reading>): Reading
   return parts;
 }
 
+/** Editors insert a replacement after the old words, so words before those are additions. A diff can put them anywhere. */
+function withoutEarlierWords(text: MergedText, old: readonly Reading[], written: Reading[]): Reading[] {
+  const later = written.filter((word) => endOf([word]) > startOf(old));
+  return later.length === 0 || later.some((word) => hasOldCharacter(text, word)) ? written : later;
+}
+
+function hasOldCharacter(text: MergedText, { offsets }: Reading): boolean {
+  return offsets.some((offset) => text.shows(BASE, offset));
+}
+
 /** The part of `fresh` that is most like `old`, or else its beginning. It includes every word with an old character. */
 function replacing(text: MergedText, side: number, old: readonly Reading[], fresh: readonly Reading[]): Reading[] {
   const units = old.length === 1 ? fresh.map((word) => [word]) : sentencesOf(text, side, fresh);
   const count = sentencesOf(text, BASE, old).length;
   const isAlike = likenessTo(old);
-  const hasOldCharacter = (unit: readonly Reading[]): boolean =>
-    unit.some(({ offsets }) => offsets.some((offset) => text.shows(BASE, offset)));
-  const scores = units.map((unit) => (hasOldCharacter(unit) ? Infinity : unit.filter(isAlike).length));
+  const isOld = (unit: readonly Reading[]): boolean => unit.some((word) => hasOldCharacter(text, word));
+  const scores = units.map((unit) => (isOld(unit) ? Infinity : unit.filter(isAlike).length));
   const best = scores.indexOf(scores.reduce((most, score) => Math.max(most, score), 0));
   const start = Math.max(0, Math.min(best, units.length - count));
-  return units.slice(start, Math.max(start + count, units.findLastIndex(hasOldCharacter) + 1)).flat();
+  return units.slice(start, Math.max(start + count, units.findLastIndex(isOld) + 1)).flat();
 }
 
-function likenessTo(old: readonly Reading[]): (word: Reading) => boolean {
+export function likenessTo(old: readonly Reading[]): (word: Reading) => boolean {
   const oldTexts = new Set(old.map((word) => word.text));
   const hasNumber = old.some((word) => isNumber(word.text));
   return (word) => oldTexts.has(word.text) || (hasNumber && isNumber(word.text));
 }
 
-function sentencesOf(text: MergedText, view: number, words: readonly Reading[]): Reading[][] {
+export function sentencesOf(text: MergedText, view: number, words: readonly Reading[]): Reading[][] {
   const sentences: Reading[][] = [];
   for (const word of words) {
     const last = sentences.at(-1);
@@ -146,7 +131,8 @@ function charactersOf(text: MergedText, stretch: Stretch, side: number, { old, f
   if (fresh.length === 0) return [];
   const separators = (view: number, words: readonly Reading[]): [before: number[], after: number[]] => {
     const all = stretch.words.get(view)!;
-    const [previous, next] = [all[all.indexOf(words[0]!) - 1], all[all.indexOf(words.at(-1)!) + 1]];
+    const previous = all[countWhile(all.length, (at) => startOf([all[at]!]) < startOf(words)) - 1];
+    const next = all[countWhile(all.length, (at) => startOf([all[at]!]) < endOf(words))];
     const start = previous === undefined ? stretch.offsets[0]! : endOf([previous]);
     const end = next === undefined ? stretch.offsets.at(-1)! + 1 : startOf([next]);
     const isChanged = (offset: number): boolean =>

@@ -27,6 +27,8 @@ export interface Stretch {
   readonly words: ReadonlyMap<number, readonly Reading[]>;
 }
 
+/** The characters on each side of a stretch in which a diff may have confused its words with others. */
+const CONTEXT_CHARACTERS_MAX = 200;
 const SPACE = /[^\S\u00A0\u2009\u202F]/;
 
 export class MergedText {
@@ -41,11 +43,30 @@ export class MergedText {
       this.#views.fill(views, start, start + text.length);
       start += text.length;
     }
-    for (const side of [ONE, OTHER]) this.#rejoinPassages(side);
+    this.#rejoinPassages();
   }
 
   shows(view: number, offset: number): boolean {
     return (this.#views[offset]! & view) !== 0;
+  }
+
+  /** All offsets from the untouched word before a stretch to the one after it, including those that no reading shows. */
+  around({ offsets }: Stretch): number[] {
+    const edge = (from: number, step: number): number => {
+      let spaces = 0;
+      let offset = from;
+      while (
+        spaces < 2 &&
+        this.#text[offset + step] !== undefined &&
+        Math.abs(offset - from) < CONTEXT_CHARACTERS_MAX
+      ) {
+        offset += step;
+        if (this.#views[offset] === ALL) spaces += Number(SPACE.test(this.#text[offset]!));
+        else if (this.#views[offset] !== 0) spaces = 0;
+      }
+      return offset;
+    };
+    return between(edge(offsets[0]!, -1), edge(offsets.at(-1)!, 1) + 1);
   }
 
   /** The characters among `offsets` that a reading shows. */
@@ -76,33 +97,35 @@ export class MergedText {
   }
 
   /**
-   * A user types over a passage, and the editor takes their first space for the old one after it. The rest then follows
-   * that space, and ends with a new one. This swaps the roles of those two spaces, which changes no reading.
+   * Editors compare texts from the left. If a user types over a word or a passage, they take the first typed space for
+   * the old one after it. The rest then follows that space, and ends with a new one. Where both sides have edited before
+   * such an old space, this swaps the roles of the two spaces, which changes no reading.
    */
-  #rejoinPassages(side: number): void {
+  #rejoinPassages(): void {
     const views = this.#views;
-    const inserted = side | MERGED;
-    let hasRemovedSpace = false;
-    let isAfterInsertion = false;
+    let editors = 0;
     for (let offset = 0; offset < views.length; offset++) {
-      if (views[offset] !== ALL) {
-        hasRemovedSpace ||= this.#text[offset] === " " && this.shows(BASE, offset) && !this.shows(side, offset);
-        isAfterInsertion ||= views[offset] === inserted;
-        continue;
+      editors |= this.shows(BASE, offset) ? ~views[offset]! : views[offset]!;
+      if (views[offset] !== ALL || this.#text[offset] !== " ") continue;
+      const last = (editors & ONE) !== 0 && (editors & OTHER) !== 0 ? this.#endOfInsertionAfter(offset) : offset;
+      if (this.#text[last] === " ") {
+        views[offset] = views[last]!;
+        views[last] = ALL;
+        offset = last;
       }
-      if (hasRemovedSpace && isAfterInsertion && this.#text[offset] === " ") {
-        let last = offset;
-        for (let next = offset + 1; views[next] === inserted || views[next] === 0; next++)
-          if (views[next] !== 0) last = next;
-        if (last > offset && this.#text[last] === " ") {
-          views[offset] = inserted;
-          views[last] = ALL;
-          offset = last;
-        }
-      }
-      isAfterInsertion = false;
-      hasRemovedSpace &&= this.#text[offset] !== " ";
+      editors = 0;
     }
+  }
+
+  /** The last of the characters that one side has inserted directly after this one, or else this one. */
+  #endOfInsertionAfter(offset: number): number {
+    let last = offset;
+    for (let next = offset + 1; next < this.#views.length && !this.shows(BASE, next); next++) {
+      if (this.#views[next] === 0) continue;
+      if (last > offset && this.#views[next] !== this.#views[last]) return offset;
+      last = next;
+    }
+    return last;
   }
 
   #stretchesIn(offsets: readonly number[]): Stretch[] {
@@ -164,4 +187,9 @@ export class MergedText {
   #isChangedBy(side: number, offset: number): boolean {
     return this.shows(side, offset) !== this.shows(BASE, offset);
   }
+}
+
+/** The offsets from `start` up to `end`, which is left out. */
+export function between(start: number, end: number): number[] {
+  return Array.from({ length: end - start }, (_, at) => start + at);
 }

@@ -48,6 +48,7 @@ function merge(base, edits, { hasHistory = true } = {}) {
   return { log, open, restore };
 }
 
+const REFUSED = "a refusal";
 const textOf = (doc) => doc.getText("text");
 const plain = (text) => edited([], (doc) => textOf(doc).insert(0, text), 1);
 const wordsOf = (conflicts) => conflicts.map((one) => showWord(one, true).word.text);
@@ -152,15 +153,19 @@ it.each([
 });
 
 it.each([
-  ["Monday", "Friday and Sunday morning", "Tuesday", "Tuesday and Sunday morning"],
-  ["Hauptstraße", "Strasse zusatz nachtrag", "Sträßchen", "Sträßchen zusatz nachtrag"],
+  ["Monday", "Friday and Sunday morning", "Tuesday", REFUSED],
+  ["Monday", "Friday Sunday", "Tuesday", REFUSED],
+  ["Monday", "next Friday", "Tuesday", REFUSED],
+  ["Hauptstraße", "Strasse zusatz nachtrag", "Sträßchen", REFUSED],
+  ["recieve", "receive it", "get", "get it"],
+  ["10", "none, call room 12", "20", REFUSED],
   ["10", "15 daily with water", "20", "20 daily with water"],
-  ["10", "about 15 or 30 daily", "20", "about 20 or 30 daily"],
+  ["10", "about 15 or 30 daily", "20", REFUSED],
   ["10mg", "15 mg", "20mg", "20mg"],
-])("[CNF382] if a write's diff spreads %s over %s, restoring %s gives %s", (old, written, typed, restored) => {
+])("[CNF382] [CNF740] if a write's diff spreads %s over %s, restoring %s gives %s", (old, written, typed, restored) => {
   for (const page of [(words) => words, (words) => `Note: ${words} is set.`]) {
     const edits = [(doc) => editText(textOf(doc), page(written)), correct(old, typed)];
-    const texts = [page(written), page(restored)];
+    const texts = [page(written), restored === REFUSED ? REFUSED : page(restored)];
     expect(restoredTexts(merge(plain(page(old)), edits))).toEqual(texts);
     expect(restoredTexts(merge(plain(page(old)), edits.toReversed()))).toEqual(texts.toReversed());
   }
@@ -169,7 +174,7 @@ it.each([
 it("[CNF382] [CNF384] a write that spreads a word keeps its additions if it meets the join of two other sides", () => {
   const write = (doc) => editText(textOf(doc), "capsule and later");
   const merged = merge(plain("tablet"), [correct("tablet", "tablets"), correct("tablet", "drops"), write]);
-  expect(restoredTexts(merged).toSorted()).toEqual(["capsule and later", "drops and later", "tablets and later"]);
+  expect(restoredTexts(merged).filter((text) => text !== REFUSED)).toEqual(["capsule and later"]);
 });
 
 const ORDER = "Give 10 mg daily now.";
@@ -181,6 +186,7 @@ const inSteps = (steps) => (doc) => {
 /** The text after a restore, for each side that is listed. */
 function restoredTexts({ log, open }): string[] {
   return [...open().keys()].map((at) => {
+    if (showWord(open()[at], true).value === null) return REFUSED;
     const update = chooseWord(open()[at], { fence: new Set() }, true);
     return textOf(docOf(update === undefined ? log : [...log, update])).toString();
   });
@@ -196,7 +202,7 @@ it.each([
         ["daily", "weekly"],
       ],
     ],
-    restored: ["Give 10 kg slowly now.", "Give 10 ml slowly weekly now."],
+    restored: [REFUSED, "Give 10 ml slowly weekly now."],
   },
   {
     kind: "a word that shares its first letter with a word in a rewritten passage",
@@ -229,8 +235,9 @@ it("[CNF382] a restore keeps an added word that arrives in one update with anoth
     for (const update of edits.flatMap((edit, at) => edited(base, edit, 200 + at))) Y.applyUpdate(doc, update);
   };
   expect(restoredTexts(merge(plain(ORDER), [correct("mg daily", "ounces"), site]))).toEqual([
-    "Give 10  slowly ounces now.",
-    "Give 10  slowly kg now.",
+    REFUSED,
+    // The site showed this before the merge.
+    "Give 10  slowlykg now.",
   ]);
 });
 
@@ -253,12 +260,13 @@ it.each(seeds(300))(
         const [word, added] = [old[at], `X${user}Y${at}Z`];
         if (!isAdding) return below(2) === 0 ? [`${word} `, ""] : [`${word} ${old[at + 1]}`, fresh[at]];
         const texts = [fresh[at], `${word} ${added}`, `${added} ${word}`, `${word[0]}${added} ${word}`];
-        return [word, [...texts, `${fresh[at]} ${added}`][below(5)]];
+        return [word, [...texts, `${fresh[at]} ${added}`, `${added} ${fresh[at]}`][below(6)]];
       });
     });
     const addedIn = (text: string): string[] => (text.match(/X\dY\dZ/g) ?? []).toSorted();
     for (const text of restoredTexts(merge(plain(ORDER), users.map(inSteps))))
-      expect(addedIn(text), `${JSON.stringify(users)} gives ${text}`).toEqual(addedIn(users.join()));
+      if (text !== REFUSED)
+        expect(addedIn(text), `${JSON.stringify(users)} gives ${text}`).toEqual(addedIn(users.join()));
   },
 );
 

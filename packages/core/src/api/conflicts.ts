@@ -69,7 +69,7 @@ export interface Conflict {
   /**
    * The hidden content as JSON. With `version`, it is a list of `{ root, path, value }`. After a move to another space, an
    * entry without `value` is a removal, and a file that was left behind is `{ file }` with its id. With `word`, it is the
-   * text at `path` as restoring would leave it, or only the word if `current` is absent, or null if `word.text` is.
+   * text at `path` as restoring would leave it, or only the word if `current` is absent, or null if it cannot be restored.
    */
   readonly value: unknown;
   /** The value at `path` now. Absent if there is none, if its JSON exceeds 16 KiB, or if the document was deleted. */

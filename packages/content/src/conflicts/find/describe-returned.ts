@@ -1,6 +1,6 @@
 /** Lists deleted text that has come back as a word with one side, which is the word as its user left it. */
 import type { SharedType } from "../../model/items.ts";
-import { between } from "../../words/side-edits.ts";
+import { between } from "../../words/stretches.ts";
 import { splitWords } from "../../words/split-words.ts";
 import type { Span } from "../../words/split-words.ts";
 import type { Id } from "../model/finding.ts";
@@ -37,6 +37,7 @@ export function describeReturned(places: WordPlaces, returned: readonly Returned
         at: 0,
         key: type._item?.parentSub ?? null,
         clue: places.clueFor(line, start, end),
+        doubts: [],
         sides: [side],
       };
     });

@@ -4,7 +4,7 @@ import { recordUpdate } from "../../merge/derived-edit.ts";
 import { findItem, offsetId } from "../../model/items.ts";
 import type { SharedType } from "../../model/items.ts";
 import { canonicalJson } from "../../model/nodes.ts";
-import { between } from "../../words/side-edits.ts";
+import { between } from "../../words/stretches.ts";
 import { splitWords } from "../../words/split-words.ts";
 import { unusedClient } from "../model/finding.ts";
 import { leaf } from "../model/trees.ts";

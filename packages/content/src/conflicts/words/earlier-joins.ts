@@ -3,7 +3,7 @@ import * as Y from "yjs";
 import { difference, intersection, rangesOf, union } from "../../model/id-sets.ts";
 import type { IdSet } from "../../model/id-sets.ts";
 import { findItem } from "../../model/items.ts";
-import { between } from "../../words/side-edits.ts";
+import { between } from "../../words/stretches.ts";
 import { mergedIds, sideIds } from "./join-findings.ts";
 import type { JoinFinding } from "./join-findings.ts";
 import type { SideRun, StoredSide } from "./stored-join.ts";

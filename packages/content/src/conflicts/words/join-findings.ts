@@ -3,11 +3,12 @@
  * keeps and moves it, and neither lists nor closes it.
  */
 import * as Y from "yjs";
-import { idSetOf } from "../../model/id-sets.ts";
+import { decodeIdSet, idSetOf } from "../../model/id-sets.ts";
 import type { IdSet } from "../../model/id-sets.ts";
 import type { Arrivals } from "../find/arrivals.ts";
 import { placeholderFinding } from "../model/finding.ts";
 import type { Finding } from "../model/finding.ts";
+import { hasAlsoDeleted } from "./lone-edits.ts";
 import type { StoredJoin, StoredSide } from "./stored-join.ts";
 
 export type JoinFinding = Finding & { readonly join: StoredJoin };
@@ -29,7 +30,7 @@ export function surplusFinding(joins: readonly Finding[]): Finding {
   return { ...placeholderFinding("words", name, joins[0]!.atMs), unlisted: joins.length };
 }
 
-/** Adds the authors that this log knows to the sides that have none. */
+/** Adds the authors that this log knows to the sides that have none, and removes the doubts that it settles. */
 export function withAuthors(join: StoredJoin, arrivals: Arrivals): StoredJoin {
   const sides = join.sides.map((side) => {
     if (side.users.length > 0) return side;
@@ -37,7 +38,11 @@ export function withAuthors(join: StoredJoin, arrivals: Arrivals): StoredJoin {
     const users = ids.flatMap((id) => (side.isDeletion ? arrivals.deleterOf(id) : arrivals.userOf(id)) ?? []);
     return { ...side, users: [...new Set(users)] };
   });
-  return { ...join, sides };
+  const doubts = join.doubts.filter(
+    ({ id, unlessDeleted }) =>
+      unlessDeleted === undefined || !hasAlsoDeleted(arrivals, Y.createID(...id), decodeIdSet(unlessDeleted)),
+  );
+  return { ...join, sides, doubts };
 }
 
 export function mergedIds({ parts }: StoredJoin): IdSet {

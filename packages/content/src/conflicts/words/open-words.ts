@@ -5,7 +5,7 @@ import { CONFLICT_VALUE_CHARACTERS_MAX } from "../../limits.ts";
 import { idSetOf, union } from "../../model/id-sets.ts";
 import type { IdSet } from "../../model/id-sets.ts";
 import { findItem, offsetId } from "../../model/items.ts";
-import { between } from "../../words/side-edits.ts";
+import { between } from "../../words/stretches.ts";
 import { idsOf } from "../model/finding.ts";
 import type { Finding } from "../model/finding.ts";
 import { placeOf, settledCharacters } from "../model/rivals.ts";
@@ -16,7 +16,7 @@ import { EarlierJoins } from "./earlier-joins.ts";
 import type { Sides } from "./earlier-joins.ts";
 import { keyOf, mergedIds, sideIds } from "./join-findings.ts";
 import type { JoinFinding } from "./join-findings.ts";
-import type { SideRun, StoredJoin } from "./stored-join.ts";
+import type { SideRun, StoredDoubt, StoredJoin } from "./stored-join.ts";
 import { WordPlaces } from "./word-places.ts";
 import type { WordPlace } from "./word-places.ts";
 
@@ -29,6 +29,8 @@ export interface WordConflict extends WordChoice {
   readonly users: readonly string[];
   /** The writers of its characters that are deleted. Null stands for one who is unknown. */
   readonly quotes: readonly (string | null)[];
+  /** The words that restoring it would remove, although they may only have been added. Any one forbids it. */
+  readonly doubts: readonly StoredDoubt[];
   /** Resolving these closes all sides, and the rivals that a search has found in the same word. */
   readonly ids: IdSet;
   readonly atMs: number;
@@ -86,9 +88,10 @@ export function showWord(conflict: WordConflict, isWhole: boolean): ShownWord {
   const text = side.isPartial ? null : side.runs.map((run) => run.text).join("");
   const word = { group, text, current: line.text.slice(start, end), ...rangeOf(place, join), quotes };
   const fits = isWhole && line.text.length <= CONFLICT_VALUE_CHARACTERS_MAX;
-  const value = text !== null && fits ? lineWith(conflict) : text;
+  const whole = text !== null && fits ? lineWith(conflict) : text;
+  const value = conflict.doubts.length === 0 ? whole : null;
   const where = placeOf(line.type);
-  const shown = { ...where, value, text: value ?? "", word };
+  const shown = { ...where, value, text: value ?? text ?? "", word };
   if (!fits) return shown;
   const current = line.text;
   const isRich = line.type instanceof Y.XmlText || line.type instanceof Y.XmlElement;
@@ -111,12 +114,14 @@ function conflictsOf({ findings, sides }: Sides, place: WordPlace): WordConflict
   const ids = union(idsOf(findings.flatMap(({ pieces }) => pieces)), settledCharacters(characters));
   const atMs = Math.min(...findings.map((one) => one.atMs));
   const shown = mergedIds(join);
+  const doubts = [...Map.groupBy(findings, (one) => one.place.id).values()].flatMap(commonDoubtsOf);
   const isDeleted = ({ id, text }: SideRun): boolean =>
     between(0, text.length)
       .map((offset) => offsetId(Y.createID(...id), offset))
       .some((one) => !Y.isDeleted(shown, one) && findItem(place.line.type.doc!, one)?.deleted !== false);
   return [...Map.groupBy(sides, (side) => keyOf(sideIds(side)))].map(([key, copies]) => {
     const side = copies.find(({ isPartial }) => !isPartial) ?? copies[0]!;
+    const kept = sideIds(side);
     return {
       id: `c${hashOf(`${name} ${key}`)}`,
       group,
@@ -126,10 +131,18 @@ function conflictsOf({ findings, sides }: Sides, place: WordPlace): WordConflict
       authored: idSetOf(side.isDeletion ? [] : side.edits.map((id) => ({ id: Y.createID(...id), length: 1 }))),
       users: [...new Set(copies.flatMap(({ users }) => users))],
       quotes: [...new Set(side.runs.filter(isDeleted).map(({ user }) => user))],
+      doubts: doubts.filter(({ id }) => !Y.isDeleted(kept, Y.createID(...id))),
       ids,
       atMs,
     };
   });
+}
+
+/** One site that is sure of a writer's words is enough. */
+function commonDoubtsOf(copies: readonly JoinFinding[]): StoredDoubt[] {
+  return copies[0]!.join.doubts.filter(({ id: [client] }) =>
+    copies.every(({ join }) => join.doubts.some(({ id }) => id[0] === client)),
+  );
 }
 
 function lineWith(conflict: WordConflict): string {

@@ -18,6 +18,14 @@ export interface StoredJoin {
   readonly key: string | null;
   readonly clue: WordClue;
   readonly sides: readonly StoredSide[];
+  readonly doubts: readonly StoredDoubt[];
+}
+
+/** See `Doubt`. The site of its writer removes it from a copy of the finding, if its log shows those deletions. */
+export interface StoredDoubt {
+  readonly id: Id;
+  /** An encoded set of ids. */
+  readonly unlessDeleted?: string;
 }
 
 /** See `word-places.ts`. */

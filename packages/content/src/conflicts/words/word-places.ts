@@ -6,7 +6,7 @@
  */
 import * as Y from "yjs";
 import { offsetId } from "../../model/items.ts";
-import { between } from "../../words/side-edits.ts";
+import { between } from "../../words/stretches.ts";
 import { splitWords } from "../../words/split-words.ts";
 import { Lines } from "./line.ts";
 import type { Line } from "./line.ts";

@@ -45,23 +45,29 @@ export function recordWords(
   ];
 }
 
-/** A link does not say who made the edits of an outage, so each site adds its own users to the words that others have found. */
+/**
+ * A link does not say who made the edits of an outage. So each site adds its own users to the words that others have found,
+ * and settles the doubts about those users' edits.
+ */
 export function prepareWordAuthors(store: Store, name: string, schema: string | undefined): StateWrite[] {
   const place = { name, incarnation: incarnationOf(store, name) };
   const rows = readWholeLog(store, place);
-  if (rows.every(({ segments }) => segments.every(({ principal }) => principal === ""))) return [];
+  const known = readRecorded(store, name);
+  const hasUsers = rows.some(({ segments }) => segments.some(({ principal }) => principal !== ""));
+  if (!hasUsers && !known.findings.some(({ join }) => join?.doubts.some((one) => one.unlessDeleted))) return [];
   const replay = new Replay([], schema, () => false);
   replay.applyAll(rows);
-  const known = readRecorded(store, name);
-  const words = openWords(replay.doc, known.findings, known.resolved).filter(({ users }) => users.length === 0);
-  const unnamed = new Set(words.map(({ side }) => side.edits));
-  const named = known.findings.flatMap(({ join, atMs }) => {
-    const completed =
-      join?.sides.some((side) => unnamed.has(side.edits)) === true ? withAuthors(join, replay.arrivals) : undefined;
-    const addsUser = completed?.sides.some(({ users }, at) => users.length > 0 && unnamed.has(join!.sides[at]!.edits));
-    return addsUser === true ? joinFinding(completed!, atMs) : [];
+  const words = openWords(replay.doc, known.findings, known.resolved);
+  const unnamed = new Set(words.filter(({ users }) => users.length === 0).map(({ side }) => side.edits));
+  const doubts = new Set(words.flatMap((word) => word.doubts));
+  const completed = known.findings.flatMap(({ join, atMs }) => {
+    if (join === undefined) return [];
+    const fuller = withAuthors(join, replay.arrivals);
+    const addsUser = fuller.sides.some(({ users, edits }) => users.length > 0 && unnamed.has(edits));
+    const settlesDoubt = join.doubts.some((doubt) => doubts.has(doubt) && !fuller.doubts.includes(doubt));
+    return addsUser || settlesDoubt ? joinFinding(fuller, atMs) : [];
   });
-  const findings = encodeFitting(store, place, known, named);
+  const findings = encodeFitting(store, place, known, completed);
   return findings.length === 0 ? [] : [addTo(store, place, { findings })];
 }
 

@@ -77,6 +77,26 @@ it("[CNF383] two sites that choose different sides get a conflict again", async 
   expect((await peers[0].conflicts({ name: "a" })).map(({ word }) => `${word.text}`).sort()).toEqual(["15", "20"]);
 });
 
+it.each([0, 1])("[CNF741] only the site %i knows whether one of its users has rewritten a passage", async (site) => {
+  const peers = await startLine(2);
+  for (const name of ["one", "two"]) await peers[0].write(name, "Give 10 mg daily now.", TEXT);
+  await settle(...peers);
+  await cut(peers);
+  for (const [name, deleter] of Object.entries({ one: "ann", two: "carl" })) {
+    await edit(peers[site], (doc) => plainIn(doc).insert(16, " very slowly"), { name, principal: "ann" });
+    await edit(peers[site], (doc) => plainIn(doc).delete(7, 9), { name, principal: deleter });
+    await edit(peers[1 - site], (doc) => retype(plainIn(doc), 11, 5, "weekly"), { name, principal: "bob" });
+  }
+  await heal(peers);
+  const restoreBob = async (name: string): Promise<unknown> => {
+    const { id } = (await peers[0].conflicts({ name })).find(({ by }) => by === "bob");
+    await peers[0].restoreConflict(name, id).catch(({ code }) => expect(code).toBe("YARROW_CONFLICT_UNRESTORABLE"));
+    return (await peers[0].read(name, TEXT)).content;
+  };
+  expect(await restoreBob("one")).toBe("Give 10 mg weekly now.");
+  expect(await restoreBob("two")).toContain("very slowly");
+});
+
 it("[CNF385] moving the paragraph keeps the conflict, and editing the word closes it", async () => {
   const peers = await joinDose();
   const rewrite = async (content) => {
