@@ -50,7 +50,8 @@ export const KEPT_RANGES_MAX = 1_024;
 
 /**
  * The characters of one text that the search for joined words compares, from the untouched space before the edits of both
- * sides to the one after them. Each takes microseconds. A passage that exceeds the remainder is skipped.
+ * sides to the one after them. Each takes microseconds. A passage that exceeds the remainder is skipped, and refuses
+ * a write with a base.
  */
 export const COMPARED_CHARACTERS_MAX = 250_000;
 

@@ -2,7 +2,7 @@
 import { createRandom } from "@yarrow/replica/test/document/random-edits.ts";
 import { seeds } from "@yarrow/testing/rounds";
 import { describe, expect, it } from "vitest";
-import { DISPUTED_LINE_CHARACTERS_MAX, DISPUTED_WORDS_MAX } from "../src/limits.ts";
+import { COMPARED_CHARACTERS_MAX, DISPUTED_LINE_CHARACTERS_MAX, DISPUTED_WORDS_MAX } from "../src/limits.ts";
 import { copyOf, read, shown, type, write, written } from "./editor.ts";
 
 /** Replaces only the characters that differ, as a user does with Backspace. */
@@ -33,6 +33,11 @@ function afterEdit({ format, by = "user", clientID = 7 }, old, edited) {
     return read(doc, format).trimEnd();
   };
 }
+
+it("[CNT740] a write is refused if its passage and a user's are too long to be compared", () => {
+  const paste = (digit: string): string => `a: 0${digit.repeat(COMPARED_CHARACTERS_MAX / 2)} b`;
+  expect(afterEdit({ format: "text" }, "a: 0 b", paste("7"))(paste("8"))).toContain("exceed 250000 characters");
+});
 
 const sentence = (word) => `We give ${word} units until Monday.`;
 const CLASHES = [

@@ -53,17 +53,18 @@ function repairsIn(stretch: readonly Character[]): Repair[] {
   const theirs = stretch.filter(({ origin }) => origin !== "written");
   const written = stretch.filter(({ origin }) => origin === "written");
   const writtenWords = wordsOf(written);
+  const startingAt = new Map(writtenWords.map((word) => [word[0]!.index, word]));
+  const endingAt = new Map(writtenWords.map((word) => [word.at(-1)!.index, word]));
   const writtenAt = new Map(written.map(({ index, text }) => [index, text]));
   return wordsOf(theirs).flatMap((word): Repair[] => {
     const typed = word.filter(({ origin }) => origin === "typed");
     const [first, last] = [typed[0], typed.at(-1)];
     if (first === undefined || last === undefined) return [];
     const isPartial = typed.length < word.length;
-    const touches = (other: readonly Character[]): boolean =>
-      other[0]?.index === last.index + 1 || other.at(-1)?.index === first.index - 1;
-    const same = writtenWords.find((other) =>
-      isPartial ? textOf(other).startsWith(textOf(word)) : touches(other) && textOf(other) === textOf(word),
-    );
+    const own = textOf(word);
+    const same = isPartial
+      ? writtenWords.find((other) => textOf(other).startsWith(own))
+      : [endingAt.get(first.index - 1), startingAt.get(last.index + 1)].find((other) => other && textOf(other) === own);
     if (same !== undefined && !isPartial) {
       // The other side may be a write too. Every peer must drop the same one of the two words.
       return (first.id.client > same[0]!.id.client ? typed : same).map(({ index }) => ({ index, length: 1 }));

@@ -1,7 +1,8 @@
 /** Applies the rule about words to a merged write. Equal corrections count once, and any other join refuses the write. */
 import type { DisputedWord } from "@yarrow/protocol";
 import * as Y from "yjs";
-import { DISPUTED_LINE_CHARACTERS_MAX } from "../limits.ts";
+import { staleBase } from "../base.ts";
+import { COMPARED_CHARACTERS_MAX, DISPUTED_LINE_CHARACTERS_MAX } from "../limits.ts";
 import { findItem, offsetId } from "../model/items.ts";
 import { lastWhere } from "../model/search.ts";
 import { findJoins } from "../words/find-joins.ts";
@@ -35,7 +36,7 @@ class JoinedText {
       if ((run.views & OTHER) !== 0) written += run.text;
     }
     this.#written = written;
-    this.joins = findJoins(runs).filter((join) => !isRepeatedEntry(join));
+    this.joins = findJoins(runs, undefined, refuseUncompared).filter((join) => !isRepeatedEntry(join));
   }
 
   idAt(offset: number): Y.ID {
@@ -74,12 +75,19 @@ class JoinedText {
   }
 }
 
+function refuseUncompared(): never {
+  throw staleBase(
+    `the passages that both the write and a user have changed exceed ${COMPARED_CHARACTERS_MAX} characters`,
+  );
+}
+
 /** Two orders of coffee are two; see `counts-once.ts`. That does not hold for a word that is doubled, as in "not not". */
 function isRepeatedEntry(join: Join): boolean {
   const { base, sides, merged } = join;
-  const [one, shown] = [wordsOf(sides[0].text), wordsOf(merged.text)];
+  const one = wordsOf(sides[0].text);
+  const shown = wordsOf(merged.text);
   const added = one.length - wordsOf(base.text).length;
-  const isTwice = shown.length === one.length + added && shown.every((word) => one.includes(word));
+  const isTwice = shown.length === one.length + added && includesAll(one, shown);
   const isDoubled = added === 1 && one.some((word) => merged.text.includes(`${word} ${word}`));
   return isAddition(join) && String(one) === String(wordsOf(sides[1].text)) && isTwice && !isDoubled;
 }
@@ -90,9 +98,15 @@ function isEqualCorrection(join: Join): boolean {
 
 /** Whether the first side has kept the words of the base. Text in a script without spaces has no words of its own. */
 function isAddition({ base, sides: [one] }: Join): boolean {
-  const [old, own] = [wordsOf(base.text), wordsOf(one.text)];
+  const old = wordsOf(base.text);
+  const own = wordsOf(one.text);
   if (old.length === 0) return !/[^\s\p{P}]/u.test(base.text);
-  return own.length > old.length && old.every((word) => own.includes(word));
+  return own.length > old.length && includesAll(own, old);
+}
+
+function includesAll(words: readonly string[], wanted: readonly string[]): boolean {
+  const present = new Set(words);
+  return wanted.every((word) => present.has(word));
 }
 
 /** Undoes one side's way of making the correction. Another peer may merge two writes in the opposite order. */

@@ -2,6 +2,7 @@
  * The rule for all text: after a merge, a word that both sides have changed must be the word of one of them. Otherwise it
  * is a join. Two additions that merely touch are none, unless they join two numbers or repeat each other.
  */
+import { COMPARED_CHARACTERS_MAX } from "../limits.ts";
 import { possibleAdditions } from "./possible-additions.ts";
 import { editsOf, endOf, startOf, without } from "./side-edits.ts";
 import type { Replacement, SideEdits } from "./side-edits.ts";
@@ -54,12 +55,14 @@ const SIDES = [ONE, OTHER] as const;
 
 /**
  * `runs` is a whole text in order, including what is deleted. Pass anything else that takes a position as "\n". Pass
- * `writers` if a side may be restored, so that no writer's addition becomes a part of `merged`. For `charactersMax`, see
+ * `writers` if a side may be restored, so that no writer's addition becomes a part of `merged`. For `onSkipped`, see
  * `MergedText.stretches`.
  */
-export function findJoins(runs: readonly Run[], writers?: LoneWriters, charactersMax?: number): Join[] {
+export function findJoins(runs: readonly Run[], writers?: LoneWriters, onSkipped?: () => void): Join[] {
   const text = new MergedText(runs);
-  return [...text.stretches(charactersMax)].flatMap((stretch) => joinIn(text, stretch, writers) ?? []);
+  return [...text.stretches(COMPARED_CHARACTERS_MAX, onSkipped)].flatMap(
+    (stretch) => joinIn(text, stretch, writers) ?? [],
+  );
 }
 
 function joinIn(text: MergedText, stretch: Stretch, writers?: LoneWriters): Join | undefined {

@@ -77,9 +77,9 @@ export class MergedText {
 
   /**
    * Only passages with edits of both sides are cut into words, so a long text costs little. A passage is skipped if it
-   * would bring their total beyond `charactersMax`.
+   * would bring their total beyond `charactersMax`, and `onSkipped` is called.
    */
-  *stretches(charactersMax: number = Infinity): Generator<Stretch> {
+  *stretches(charactersMax: number = Infinity, onSkipped?: () => void): Generator<Stretch> {
     let remaining = charactersMax;
     const isSpace = (offset: number): boolean => this.#views[offset] === ALL && SPACE.test(this.#text[offset]!);
     for (let next = 0; next < this.#text.length; next++) {
@@ -87,10 +87,14 @@ export class MergedText {
       let start = next;
       while (start > 0 && !isSpace(start - 1)) start--;
       const offsets: number[] = [];
-      for (next = start; next < this.#text.length && !isSpace(next); next++)
+      let isChangedByBoth = false;
+      for (next = start; next < this.#text.length && !isSpace(next); next++) {
+        isChangedByBoth ||= this.#isChangedBy(OTHER, next);
         if (this.#views[next] !== 0 && offsets.length <= remaining) offsets.push(next);
+      }
       const length = offsets.at(-1)! + 1 - offsets[0]!;
-      if (length > remaining || !this.#isChangedByBoth(offsets)) continue;
+      if (isChangedByBoth && length > remaining) onSkipped?.();
+      if (!isChangedByBoth || length > remaining) continue;
       remaining -= length;
       yield* this.#stretchesIn(offsets);
     }

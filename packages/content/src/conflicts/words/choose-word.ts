@@ -42,7 +42,8 @@ export function editOf({ join, place, side }: WordChoice): WordEdit {
   };
   // What the other side has added stays, and must not run into the word.
   const text = side.runs.map((run) => run.text).join("");
-  const [before = "", after = ""] = [line.text[neighbour(at - 1, -1)], line.text[neighbour(at, 1)]];
+  const before = line.text[neighbour(at - 1, -1)] ?? "";
+  const after = line.text[neighbour(at, 1)] ?? "";
   const space = (left: string, right: string, run: SideRun | undefined): WordEdit["runs"] =>
     run !== undefined && runTogether(left, right) ? [{ text: " ", formats: run.formats }] : [];
   return {
