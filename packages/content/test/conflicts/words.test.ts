@@ -264,9 +264,9 @@ it.each(seeds(300))(
       });
     });
     const addedIn = (text: string): string[] => (text.match(/X\dY\dZ/g) ?? []).toSorted();
-    for (const text of restoredTexts(merge(plain(ORDER), users.map(inSteps))))
-      if (text !== REFUSED)
-        expect(addedIn(text), `${JSON.stringify(users)} gives ${text}`).toEqual(addedIn(users.join()));
+    const restored = restoredTexts(merge(plain(ORDER), users.map(inSteps))).filter((text) => text !== REFUSED);
+    for (const text of restored)
+      expect(addedIn(text), `${JSON.stringify(users)} gives ${text}`).toEqual(addedIn(users.join()));
   },
 );
 
