@@ -12,6 +12,7 @@ export const ACCIDENTS = [
   [0.02, silenceDoc],
   [0.04, (step) => editAndClose(step)],
   [0.04, (step) => editAndClose(step, step.random.pick(["full", "fail"]))],
+  [0.02, logOutUnchecked],
 ];
 
 function makeMistake() {
@@ -72,6 +73,17 @@ async function editAndClose({ device, page, random }, fault?: string) {
   if (!isWarned && !hadFailed) await checkStored(device, change);
   if (isWarned && !fault && !hadFailed) report(device, "a failure is reported without a fault", change);
   page.kill();
+}
+
+/** Whatever its outcome, stored changes are still owed. If it resolves, so is all that its page had in memory. */
+async function logOutUnchecked({ device, page }) {
+  const pages = device.pages.filter(({ user }) => user === page.user);
+  page.log("logs out without looking at the outbox");
+  for (const one of pages) one.isEnded = true;
+  const outcome = await device.outcome("the logout", page, page.client.logout());
+  if (outcome?.status === "fulfilled")
+    for (const change of device.ledger.changes) if (change.maker === page) device.ledger.promise(change);
+  for (const one of pages) one.kill();
 }
 
 /** A browser has no `idle()`. One call to storage leads to the next within a turn of the event loop. */

@@ -3,7 +3,7 @@
  *
  * A change is owed while it is promised or held. It is *promised* from the moment at which a page reports it as stored
  * until the store is cleared. It is *held* while a page is alive that has made it, or that showed it or had it in its
- * outbox when the store was cleared. Only a discard, a logout and the erasure of its own document excuse it.
+ * outbox when the store was cleared. Only a discard, a logout with `discard` and the erasure of its document excuse it.
  */
 import { text } from "node:stream/consumers";
 
