@@ -176,14 +176,11 @@ export class Requester {
         stopWatching();
       }
     };
-    const params = new URLSearchParams(query as never);
-    const sent = { ...init, headers: new Headers(init.headers), signal };
-    // Proxies log URLs, so the token goes there only if a header cannot hold its characters.
-    if (token && /[^ -~]/.test(token.trim())) params.set("token", token);
-    else if (token) sent.headers.set("authorization", `Bearer ${token.trim()}`);
     const { owner } = this.#peers;
     const claim = owner?.claim;
-    if (claim) params.set(CLAIM_PARAMETER, claim);
+    const params = new URLSearchParams(query as never);
+    const sent = { ...init, headers: new Headers(init.headers), signal };
+    addCredentials(params, sent.headers, token, claim);
     const uploadMs = Math.min((init.body?.length ?? 0) * UPLOAD_MS_PER_BYTE, uploadMsMax);
     const response = await inTime(() => fetchAsUser(`${base}/${path}?${String(params)}`, sent), waitMs, uploadMs);
     const { status, headers, body } = response;
@@ -271,6 +268,13 @@ export function* eachPeer(requester: Requester): Generator<void> {
 
 export function notFromPeer(url: string): ClientError {
   return clientError("unavailable", `${url}: the response is not a peer's`);
+}
+
+function addCredentials(params: URLSearchParams, headers: Headers, token?: string, claim?: string): void {
+  // Proxies log URLs, so the token goes there only if a header cannot hold its characters.
+  if (token && /[^ -~]/.test(token.trim())) params.set("token", token);
+  else if (token) headers.set("authorization", `Bearer ${token.trim()}`);
+  if (claim) params.set(CLAIM_PARAMETER, claim);
 }
 
 /** Invariant 1. */

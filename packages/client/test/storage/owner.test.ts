@@ -80,7 +80,7 @@ describe.each(TRANSPORTS)("[WEB790] another user's token, over %s", (transport) 
     const note = await openConnected({ ...options, token: "bob" });
     textOf(note).insert(0, "not ");
     await note.saved();
-    expect((await writersOf(peer, "note")).toSorted()).toEqual(["ann", "bob"]);
+    expect(new Set(await writersOf(peer, "note"))).toEqual(new Set(["ann", "bob"]));
   });
 });
 

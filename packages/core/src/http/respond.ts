@@ -194,14 +194,10 @@ async function prepare(
   const ofBody = early && (await early.then((body) => route.scopeOfBody?.(body)).catch(() => undefined));
   const scope = ofBody ?? route.scope?.(request.search) ?? { name };
   const operation = OPERATION_OF.get(route)!;
-  if (operation === OPERATIONS.revoke) markRevoking(request.source);
   const caller = await admit(access, request, route, scope);
   if (route.isForOperators && guard.isPublic) throw guard.refuse("operate");
   const { sources, replica, handle } = await availableTarget(api, guard, route, scope, spaces);
-  if (guard.isPublic && replica !== undefined) {
-    headers[IDENTITY_HEADER] = replica.identityOf(caller.user);
-    checkClaim(request.search, headers[IDENTITY_HEADER]);
-  }
+  if (guard.isPublic && replica !== undefined) identify(request, replica.identityOf(caller.user), headers);
   const { query, wait } = readParameters(route, known, request);
   const traits = { isRead: route.isRead };
   const demand = (right: Right, of: Scope): Promise<Caller> => access.demand(request, right, of, traits);
@@ -255,8 +251,9 @@ async function prepare(
   return { context, handle, countSent: (bytes) => activity?.sent(actor, bytes) };
 }
 
-/** A device's request says whose work it carries. The status is 401, because another token or cookie can help. */
-function checkClaim(search: URLSearchParams, identity: string): void {
+/** Names the caller in the reply, and refuses another user's work. That is a 401, because another token can help. */
+function identify({ search }: HttpRequest, identity: string, headers: Exchange["headers"]): void {
+  headers[IDENTITY_HEADER] = identity;
   const mismatch = mismatchOf(search.get(CLAIM_PARAMETER) ?? "", identity);
   if (mismatch) throw new HttpError(401, `the device's offline store belongs to another ${mismatch}`);
 }
@@ -281,6 +278,7 @@ function admit(
   route: Route,
   scope: Scope,
 ): ReturnType<RequestAccess["demand"]> {
+  if (OPERATION_OF.get(route) === OPERATIONS.revoke) markRevoking(request.source);
   const [history, isSession] = [route.history?.(request.search), route.body?.streaming?.isSession];
   const traits = { route: KEY_OF.get(route), history, isSession, isRead: route.isRead };
   return access.demand(request, route.right, scope, traits);
