@@ -27,6 +27,7 @@ const anyone: Authorize = () => ({ user: "ann", access: "manage" });
 const startTwo = async (options = {}) => (await startLine(2, options)) as [Peer, Peer];
 const copiesOf = async (user: string) =>
   (await indexedDB.databases()).filter(({ name }) => name?.startsWith(`yarrow/${user}/`));
+const documentCopiesOf = async (user: string) => (await copiesOf(user)).filter(({ name }) => !name.includes("\0"));
 
 function write(peer: Peer, name: string, text = "text") {
   const doc = new Y.Doc();
@@ -401,7 +402,7 @@ describe.each(sweep(TRANSPORTS))("offline copies, over %s", (transport) => {
       await expect(tabs[0]!.saved()).rejects.toMatchObject({ code: "deleted" });
       for (const deletion of await Promise.all(deletions))
         expect([textOf(deletion).toJSON(), deletion.unsaved]).toEqual(["old and unsaved", true]);
-      await expect.poll(() => copiesOf(offline)).toEqual([]);
+      await expect.poll(() => documentCopiesOf(offline)).toEqual([]);
       expect([(await peer.show("note"))?.state, await keptTexts(peer)]).toEqual(["deleted", ["note: old and unsaved"]]);
       const again = client.open("note");
       textOf(again).insert(0, "new");

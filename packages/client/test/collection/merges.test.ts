@@ -159,7 +159,7 @@ describe("a peer that was restored", () => {
     await lost.close();
     await restoreBackup(join(folder, "backup"), join(folder, "data"), options);
     const peer = await startPeer({ authorize, data: join(folder, "data") });
-    return { peer, ...(await loadPumps([peer], { offline })) };
+    return { peer, ...(await loadPumps([peer], { offline, checkOwner: !options?.cluster })) };
   }
 
   it("[COL15] in a new cluster gets only the edits that do not depend on the old one", LONG, async () => {

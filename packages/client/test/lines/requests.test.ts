@@ -162,6 +162,8 @@ describe("with an offline store", () => {
     earlier.close();
     await peer.delete("note");
     const { client } = await device({ ...SLOW, kbits: 12 }, { offline, token: tokenFor(3_600_000) });
+    // Otherwise the client would send the copy at its start, and not the check.
+    client.hasOutbox = true;
     const [copy] = await finish(new StoredDocuments(client).copies(new Map([["note", "deleted"]])));
     const take = vi.spyOn(StaleEdits.prototype, "take");
     const removed = copy.remove();

@@ -24,6 +24,7 @@ const SCHEMAS = {
   checkpoints: { checkpoints: {}, times: {} },
   forgotten: { marks: {} },
   ended: { check: {} },
+  owner: { owner: {} },
   copy: { updates: {}, custom: {} },
 };
 
