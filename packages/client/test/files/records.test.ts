@@ -40,13 +40,13 @@ it("[WEB110] a record that is seen to be erased takes its copies along at once",
 });
 
 it("[WEB113] a record returns to a peer with its files, and a refused one leaves them in the outbox", async () => {
-  const [lost, offline] = [await startPeer({ authorize }), randomUUID()];
+  const [lost, offline] = [await startPeer({ authorize, cluster: "works" }), randomUUID()];
   const first = await visit(lost, offline);
   const ids = [await photograph(first, "pumps/1"), await photograph(first, "pumps/refused")];
   await outbox(first.client).saved();
   first.client.close();
   const validate = { "pumps/refused": () => "not this one" };
-  const spare = await startPeer({ authorize, validate });
+  const spare = await startPeer({ authorize, validate, cluster: "works" });
   const { client } = await visit(spare, offline);
   const box = outbox(client);
   await expect.poll(() => box.state.items).toMatchObject([{ kind: "file", id: ids[1], error: { code: "denied" } }]);
