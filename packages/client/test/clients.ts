@@ -45,6 +45,16 @@ export async function openConnected(options: ClientOptions, name = "note"): Prom
   return note;
 }
 
+/** Runs fake timers until the promise settles. Running all would not end if an earlier file's work keeps setting one. */
+export async function withFakeTime<Result>(promise: Promise<Result>): Promise<Result> {
+  let isSettled = false;
+  void Promise.allSettled([promise]).then(() => (isSettled = true));
+  await vi.advanceTimersByTimeAsync(0);
+  // oxlint-disable-next-line no-unmodified-loop-condition -- the callback above sets it
+  while (!isSettled) await vi.advanceTimersToNextTimerAsync();
+  return promise;
+}
+
 export const textOf = (note: Pick<ClientDocument, "doc">) => note.doc.getText("body");
 
 export async function storedText(peer: Peer, name = "note"): Promise<unknown> {

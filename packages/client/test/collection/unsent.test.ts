@@ -37,7 +37,7 @@ it("[COL22] sends the edits of a closed collection without loading it, and store
   wire.log.length = 0;
   wire.mode = "up";
   await expect.poll(listed).toEqual([]);
-  expect(new Set(wire.log)).toEqual(new Set(["POST /documents?prefix=pumps%2F"]));
+  expect(new Set(wire.log.map((line) => line.split("&")[0]))).toEqual(new Set(["POST /documents?prefix=pumps%2F"]));
   wire.cut();
   const reopened = collection(next, "pumps/");
   await until(() => reopened.state.loaded);

@@ -7,7 +7,7 @@ import { fileUrl } from "../../src/files.ts";
 import { Poller } from "../../src/net/long-poll.ts";
 import { Requester } from "../../src/net/requester.ts";
 import { BUFFERED_RANGE_BYTES, BUFFERED_TIMEOUTS_MAX } from "../../src/wire/limits.ts";
-import { startClient } from "../clients.ts";
+import { startClient, withFakeTime } from "../clients.ts";
 import { authorize, intercept, put } from "../collection/collections.ts";
 
 beforeEach(() => void vi.stubGlobal("navigator", { product: "ReactNative" }));
@@ -68,8 +68,7 @@ it.for([
   const failedAt = new Requester(peers, tokens.forScope({}), 1_000)
     .send("changes", { isLarge })
     .catch(() => Date.now());
-  await vi.runAllTimersAsync();
-  expect(await failedAt).toBe(expectedMs);
+  expect(await withFakeTime(failedAt)).toBe(expectedMs);
 });
 
 it.for([

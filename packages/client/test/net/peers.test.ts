@@ -4,7 +4,7 @@ import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
 import { fileUrl } from "../../src/files.ts";
 import { LastingRequester } from "../../src/net/lasting-requester.ts";
-import { Wire, startClient } from "../clients.ts";
+import { Wire, startClient, withFakeTime } from "../clients.ts";
 import { authorize, put, shown, stored } from "../collection/collections.ts";
 
 function startDevice(peers, token = "ann") {
@@ -87,7 +87,7 @@ it("[WEB5] the timeout grows after a timeout, and not while requests fail at onc
   for (const fetch of [fail, fail, hang, hang]) {
     vi.stubGlobal("fetch", fetch);
     const startedAt = Date.now();
-    await Promise.all([requester.send("changes").catch((error) => requester.failed(error)), vi.runAllTimersAsync()]);
+    await withFakeTime(requester.send("changes").catch((error) => requester.failed(error)));
     waitedMs.push(Date.now() - startedAt);
   }
   expect(waitedMs).toEqual([0, 0, 1_000, 2_000]);

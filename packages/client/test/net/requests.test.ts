@@ -3,7 +3,7 @@ import { afterEach, beforeEach, expect, it, vi } from "vitest";
 import { createFetch } from "../../src/extras.ts";
 import { Requester } from "../../src/net/requester.ts";
 import { UPLOAD_MS_PER_BYTE } from "../../src/wire/limits.ts";
-import { startClient } from "../clients.ts";
+import { startClient, withFakeTime } from "../clients.ts";
 
 const SILENCE_MS = 4_000;
 const BODY = "x".repeat(100_000);
@@ -35,8 +35,7 @@ async function outcomeOf(promise) {
     () => ["answered", Date.now()],
     ({ code }) => [code, Date.now()],
   );
-  await vi.runAllTimersAsync();
-  return outcome;
+  return withFakeTime(outcome);
 }
 
 function requesterWith(token?) {
