@@ -66,6 +66,9 @@ export class Ledger {
       promise: "none",
       isSent: false,
     };
+    // Calls count in the order in which they are stored, so a patch can precede the deletion of a tab that is starting.
+    for (const other of tab && !isTyped ? this.#of(tab.device, name) : [])
+      if (!other.patch && other.tab !== tab && other.awaitsStore?.()) for (const word of words) other.seen.add(word);
     this.changes.push(change);
     for (const word of change.words) {
       this.#byWord.set(word, change);
@@ -119,6 +122,9 @@ export class Ledger {
     // A deletion that a peer refuses is not tried again.
     if (isDeletion && ["denied", "invalid"].includes(outcome))
       for (const change of this.#of(tab.device, name)) if (!change.patch && change.isSent) change.mayBeUndone = true;
+    // The request that fetches a record for a waiting deletion needs the right to write too.
+    if (!isDeletion && !update && !passedOn.length && outcome === "denied")
+      for (const change of this.#of(tab.device, name)) if (!change.patch && !change.isSent) change.mayBeUndone = true;
   }
 
   /** Whether the device has deleted the name and then patched it, and no peer has saved anything of it since. */
