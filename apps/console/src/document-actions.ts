@@ -40,7 +40,8 @@ export async function offerRestore(name: string, moment: Moment, label: string, 
   const [now, past] = await Promise.all([readContent(name, undefined, signal), readContent(name, moment, signal)]);
   const changes: Difference[] = [];
   for (const root of Object.keys({ ...now.roots, ...past.roots })) {
-    const [current, earlier] = [now.roots[root], past.roots[root]];
+    const current = now.roots[root];
+    const earlier = past.roots[root];
     let sides = [current?.value, earlier?.value];
     if (current?.kind === "xml" || earlier?.kind === "xml") {
       const readable = sides.map((side) => (typeof side === "string" ? readableText(side, "formatted") : side));
