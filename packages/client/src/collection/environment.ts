@@ -12,6 +12,7 @@ export type Cancel = () => void;
 export interface Environment {
   /** In ms since 1970. */
   now(): number;
+  /** A closed client sets no more timers, so a step that ends late cannot start retrying for ever. */
   after(delayMs: number, run: () => void): Cancel;
   newId(): string;
   /** A Yjs client id. */
@@ -27,7 +28,7 @@ export function environmentOf(client: ClientInternals): Environment {
   return {
     now: () => Date.now(),
     after(delayMs, run) {
-      const timer = setTimeout(run, delayMs);
+      const timer = client.isClosed ? undefined : setTimeout(run, delayMs);
       return () => clearTimeout(timer);
     },
     newId: newCopyId,

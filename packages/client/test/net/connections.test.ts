@@ -348,3 +348,20 @@ it.each(TRANSPORTS)(
     expect(await storedText(peer)).toBe("script");
   },
 );
+
+it("[WEB22] a Node.js process exits if its client closes while the store of records opens", LONG, async () => {
+  const program = `
+    import "fake-indexeddb/auto";
+    import { collection } from "../../src/collection.ts";
+    import { connect } from "../../src/index.ts";
+    const client = connect({ peers: [], offline: "ann" });
+    const stored = collection(client, "jobs/").patch("jobs/1", { done: true });
+    client.close();
+    await Promise.allSettled([stored]);
+    console.log("closed");`;
+  const abort = new AbortController();
+  onTestFinished(() => abort.abort());
+  const options = { cwd: import.meta.dirname, signal: abort.signal };
+  const { stdout } = await promisify(execFile)(process.execPath, ["--input-type=module", "-e", program], options);
+  expect(stdout).toBe("closed\n");
+});
