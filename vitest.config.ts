@@ -1,6 +1,8 @@
 /** Test runner configuration: projects, file order and timeouts. */
 import { spawnSync } from "node:child_process";
+import { globSync, readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
+import { join } from "node:path";
 import { defaultExclude, defineConfig } from "vitest/config";
 import type { TestProjectInlineConfiguration } from "vitest/config";
 import { BaseSequencer } from "vitest/node";
@@ -20,6 +22,15 @@ const END_TO_END_WORKERS = availableParallelism() + 1;
 /** Files that run before or after the others of their tier, because they need a core of their own. */
 const FIRST = named("*.first.*ts");
 const LAST = named("*.last.*ts");
+const OTHER_TIERS = [...FIRST, ...LAST, ...END_TO_END];
+
+/**
+ * Files that fake the clock, also through `startRow`. Each gets a process of its own, in which the clock cannot pick up
+ * a timer from the late work of an earlier file.
+ */
+const FAKE_CLOCK = globSync("{packages,apps}/*/test/**/*.test.ts", { cwd: import.meta.dirname }).filter((file) =>
+  /\b(useFakeTimers|startRow)\(/.test(readFileSync(join(import.meta.dirname, file), "utf8")),
+);
 
 /** The tests against a real S3 server, which run only if one is configured. */
 const S3_SERVER =
@@ -113,9 +124,10 @@ export default defineConfig({
       project("tests-first", 0, FIRST, END_TO_END),
       project("e2e-first", 0, named("*.first.e2e.test.ts"), []),
       // These tests share modules, because reloading the engine for each file took a third of their CPU time.
-      project("tests", 1, named("*.test.ts"), [...FIRST, ...LAST, ...END_TO_END, ...S3_SERVER, ...PYTHON], {
+      project("tests", 1, named("*.test.ts"), [...OTHER_TIERS, ...FAKE_CLOCK, ...S3_SERVER, ...PYTHON], {
         isolate: false,
       }),
+      project("tests-fake-clock", 1, FAKE_CLOCK, OTHER_TIERS),
       project("e2e", 2, END_TO_END, [...FIRST, ...LAST, ...POSTGRES, ...NGINX, ...WEBKIT, ...FULL_DISK], {
         isolate: false,
         maxWorkers: END_TO_END_WORKERS,
