@@ -50,7 +50,9 @@ export class CopiesMissingError extends YarrowError {
   readonly reached: readonly PeerId[];
   constructor(message: string, wanted: number, reached: readonly PeerId[]) {
     super("YARROW_COPIES_MISSING", message, {
-      hint: "The write is on this peer's disk, and replicates as soon as other peers are reachable.",
+      hint:
+        "The write is on this peer's disk, and replicates as soon as other peers are reachable. " +
+        "To acknowledge writes without them, pass copies: 0 (--copies 0).",
     });
     this.wanted = wanted;
     this.reached = reached;

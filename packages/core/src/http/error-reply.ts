@@ -150,7 +150,7 @@ const FIXED_MESSAGES: Partial<Record<YarrowErrorCode, string>> = {
     "the document cannot be read on this peer; try another peer or try again later, or ask the operator for `yarrow quarantine release`",
   YARROW_FOLLOWER: "this peer is a follower and does not accept writes; GET /writers lists the peers that do",
   YARROW_LOAD_FAILED: "the document could not be loaded from the application; try again later",
-  YARROW_PEER_BUSY: "the peer is busy; try again later",
+  YARROW_PEER_BUSY: "the peer is busy, or has not finished its initial sync; use another peer, or try again later",
   YARROW_PEER_CLOSED: "the peer is shutting down",
   YARROW_QUERY_NOT_READY: "the query index is not ready; try again later",
   YARROW_STORE_FULL: "the peer's disk is full",

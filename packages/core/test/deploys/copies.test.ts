@@ -21,7 +21,7 @@ it("[EPH16] without its lasting writer, every kind of write fails at the limit, 
   const { lasting, instance } = await startCutOff({ timeoutMs: 200 });
   const handle = await instance.open("page");
   handle.doc.getText("body").insert(0, "typed");
-  await expect(handle.saved()).rejects.toMatchObject(MISSING);
+  await expect(handle.saved()).rejects.toMatchObject({ ...MISSING, hint: expect.stringContaining("--copies 0") });
   await expect(put(instance, "order")).rejects.toMatchObject(MISSING);
   await expect(put(instance, "order")).rejects.toMatchObject(MISSING);
   await expect(instance.delete("old")).rejects.toMatchObject(MISSING);

@@ -210,7 +210,13 @@ function repeatedIn(names: readonly string[]): Set<string> {
 
 /** The only precondition of a patch is that its record exists. */
 async function failPatch({ show }: WriteParts, name: string, error: unknown): Promise<never> {
-  if (!(error instanceof YarrowError) || error.code !== "YARROW_DOCUMENT_CHANGED") throw error;
+  if (!(error instanceof YarrowError)) throw error;
+  if (error.code === "YARROW_BASE_UNKNOWN") {
+    // A record's result has no hint, and a caller who passes on the result of a read may not know that it has a base.
+    const remedy = "Pass the base of a new read. To copy or restore a record, pass only its name and value";
+    throw new YarrowError(error.code, `${error.message}. ${remedy}`);
+  }
+  if (error.code !== "YARROW_DOCUMENT_CHANGED") throw error;
   // This throws for a record that a damaged disk has lost, which must not be reported as deleted.
   await show(name, { aspects: [] });
   throw new YarrowError("YARROW_DOCUMENT_NOT_FOUND", `${name} does not exist, and its patch has "exists": true`);

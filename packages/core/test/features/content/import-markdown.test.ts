@@ -39,7 +39,11 @@ it("[MOV18] needs the right to write, and a peer that has finished its initial s
   expect(await put(peer, "page", "read")).toMatchObject({ status: 403 });
   await peer.pauseLinks(true);
   const joining = await startPeer({ authorize, cluster: "pages", peers: [peer.url] });
-  expect(await put(joining, "page")).toMatchObject({ status: 503, code: "YARROW_PEER_BUSY" });
+  expect(await put(joining, "page")).toMatchObject({
+    status: 503,
+    code: "YARROW_PEER_BUSY",
+    error: expect.stringContaining("initial sync"),
+  });
   expect([peer, joining].map((one) => one.status().documents.alive)).toEqual([0, 0]);
 });
 

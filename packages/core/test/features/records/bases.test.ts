@@ -38,6 +38,18 @@ it("[EDT311] a base that is not one of the record fails only that record", async
   expect(outcomesOf(results)).toEqual([unknown, unknown, invalid, invalid, true]);
 });
 
+it("[EDT311] a read record that is written under another name, or after its deletion, fails with the remedy", async () => {
+  const peer = await startPeer();
+  await peer.writeRecords([{ name: "pumps/1", value: { hours: 12 } }]);
+  const record = await peer.record("pumps/1");
+  await peer.delete("pumps/1");
+  const { results } = await peer.writeRecords([{ ...record, name: "pumps/2" }, record]).catch((error) => error);
+  const refusal = { code: "YARROW_BASE_UNKNOWN", error: expect.stringContaining("pass only its name and value") };
+  expect(results).toMatchObject([refusal, refusal]);
+  await peer.writeRecords([{ name: record.name, value: record.value }]);
+  expect((await peer.record("pumps/1")).value).toEqual({ hours: 12 });
+});
+
 it("[EDT311] lists give bases only on request", async () => {
   const peer = await startPeer();
   const records = [...numbered("a/", 3), { name: "a/large", value: { n: 4, even: true, text: "x".repeat(200_000) } }];
