@@ -138,11 +138,17 @@ const OFFICE_STEPS = {
     const { sites, ledger } = world;
     const before = await sites.contents(site);
     const earlier = sites.incarnation(site, name);
-    await atOffice(world, site, `erases ${name}`, (peer) => peer.erase(name, { timeoutMs: 1_000 }));
+    let renamedTo = [];
+    await atOffice(world, site, `erases ${name}`, async (peer) => {
+      ({ renamedTo } = await peer.erase(name, { timeoutMs: 1_000 }));
+    });
     const incarnation = lastErasure(sites.incarnation(site, name));
     // An open document can bring the record here under its new name, before this site has heard of the rename.
     const unheard = ledger.renames.filter((one) => one.name === name && one.source === earlier);
     const after = (await sites.contents(site)).filter((entry) => !unheard.some(({ target }) => target === entry.name));
+    // The site has had the rename's first commit, and has reported that the content survives under the new name.
+    if (unheard.some(({ target }) => renamedTo.includes(target)))
+      for (const word of wordsOf(before, name)) world.renamedWords.add(word);
     if (incarnation > earlier) ledger.erased(name, incarnation, before, after);
   },
 

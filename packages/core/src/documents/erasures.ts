@@ -64,6 +64,8 @@ interface ErasuresParts {
 export interface Reach {
   /** The lineage records that the erasure writes. */
   readonly records: readonly string[];
+  /** The marks that it adds to the name's fence. */
+  readonly marks: readonly number[];
   /** The document's incarnations under other names, which are erased too. */
   readonly former: readonly NamedIncarnation[];
   /** The names under which the document lives on. */
@@ -178,7 +180,7 @@ export class Erasures {
         `this peer has never had a document named ${name}; nothing was erased`,
       );
     }
-    const { records } = this.#parts.reachOf(name);
+    const { records, marks } = this.#parts.reachOf(name);
     if (incarnation === lastErasure(incarnation)) {
       if (expects !== undefined && expects !== "")
         throw new YarrowError("YARROW_DOCUMENT_CHANGED", `${name}: the document has already been erased`);
@@ -189,8 +191,9 @@ export class Erasures {
       this.#wipe();
       return "erased";
     }
-    const { marks, records: aboutRow } = evidence(lastErasure(incarnation) + ERASURE_STEP);
-    await writer.delete({ by: "peer", name, expects, forGood: true, marks, records: [...records, ...aboutRow] });
+    const aboutRow = evidence(lastErasure(incarnation) + ERASURE_STEP);
+    const facts = { marks: [...marks, ...aboutRow.marks], records: [...records, ...aboutRow.records] };
+    await writer.delete({ by: "peer", name, expects, forGood: true, ...facts });
     return isAlive(incarnation) ? "alive" : "deleted";
   }
 

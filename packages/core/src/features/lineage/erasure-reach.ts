@@ -1,8 +1,8 @@
 /** Decides which incarnations an erasure of a name covers, under that name and under the document's other names. */
 import { isAlive, lastErasure } from "@yarrow/protocol";
-import { endingOf } from "@yarrow/replica";
+import { endingMarks, endingOf } from "@yarrow/replica";
 import type { Origin } from "@yarrow/replica";
-import { NO_LINEAGE, erasedRecords, fenceOf, sparedRecord } from "../../companions/records.ts";
+import { NO_LINEAGE, erasedRecords, fenceOf, renamedRecords, sparedRecord } from "../../companions/records.ts";
 import type { NamedIncarnation, RecordStore } from "../../companions/records.ts";
 import type { Reach } from "../../documents/erasures.ts";
 import { LineageReader, idOf } from "./destinations.ts";
@@ -12,7 +12,8 @@ const INCARNATIONS_MAX = 100;
 
 /**
  * A rename that this peer knows is left alone, so erasing an old name never erases the renamed document. Any other
- * rename was concurrent with the erasure, and loses.
+ * rename was concurrent with the erasure, and loses. Files follow only a finished rename, so the erasure records the end
+ * of each one that it spares, which may be on its way from another peer or may never come.
  */
 export function reachOf(store: RecordStore, name: string): Reach {
   const row = store.readDocument(name);
@@ -55,6 +56,10 @@ export function reachOf(store: RecordStore, name: string): Reach {
     .flatMap(spared)
     .map((target) => reader.destinationsOf(target));
   const living = destinations.flatMap(({ found }) => found);
+  const unfinished = renamed.flatMap((place) => {
+    const finished = reader.lineageOf(place).to.map(idOf);
+    return spared(place).flatMap((target) => (finished.includes(idOf(target)) ? [] : { place, target }));
+  });
   // Marks from before an erasure may have been imported, and then no new name will ever arrive.
   const unnamed = own
     .filter((place) => reader.lacksNewName(place) && reader.lineageOf(place).erased !== "all")
@@ -62,11 +67,16 @@ export function reachOf(store: RecordStore, name: string): Reach {
   return {
     records: [
       ...unnamed.map(sparedRecord),
+      ...unfinished.flatMap(({ place, target }) => renamedRecords(place, target)),
       ...renamed.flatMap((place) =>
         erasedRecords(place, { reach: spared(place).length === 0 ? "all" : "only", origins: originsOf(place) }),
       ),
       ...earlier.flatMap((place) => erasedRecords(place, { reach: "only", origins: originsOf(place) })),
     ],
+    // A peer that gets the erasure before those records must wait for them.
+    marks: unfinished.flatMap(({ place }) =>
+      place.name === name ? endingMarks(place.incarnation, "renamed", new Map()) : [],
+    ),
     former: erased.filter((place) => place.name !== name),
     renamedTo: [...new Set(living.filter((place) => !ids.has(idOf(place))).map((place) => place.name))].sort(),
     isIncomplete:

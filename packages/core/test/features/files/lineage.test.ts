@@ -173,6 +173,39 @@ it("[ATT9] an erasure wins over a concurrent rename, and erasing a former name s
   await isGone(...folders);
 });
 
+it.each([
+  ["its name", [], "a"],
+  ["another new name", ["c"], "c"],
+])(
+  "[LIN800] an unfinished rename keeps the files if the source is erased under %s",
+  LONG,
+  async (_how, renames, last) => {
+    const { here, there, folders } = await startPair();
+    await add(here, "a", "photo");
+    await synced(here, there);
+    await cut(there);
+    const unfinished = here.rename("a", "b", { copies: 1, timeoutMs: 1 });
+    await expect(unfinished).rejects.toMatchObject({ code: "YARROW_COPIES_MISSING" });
+    for (const to of renames) await here.rename("a", to);
+    expect(await here.erase(last)).toMatchObject({ renamedTo: ["b"] });
+    expect(await isIntact(here, "b", "photo")).toBe(true);
+
+    // Another peer may get the erasure before all of its records.
+    withSnapshot(folders[0], (store) => {
+      const reader = new LineageReader({
+        readDocument: (name) => store.readDocument(name),
+        readDocumentByKey: (key) => store.readDocumentByKey(key),
+        listDocuments: () => [],
+      });
+      expect(ownershipOf(reader, listHomes(store, "a")[0])).toMatchObject({ isIncomplete: true });
+    });
+    await heal(here, there);
+    expect(await isIntact(there, "b", "photo")).toBe(true);
+    await there.erase("b");
+    await isGone(...folders);
+  },
+);
+
 it("[ATT9] after concurrent renames, files last until both documents are erased, whatever a peer has heard", async () => {
   const { here, there, folders } = await startPair();
   await add(here, "a", "photo");
