@@ -52,12 +52,13 @@ export class FileCache {
     return loading;
   }
 
-  /** Keeps a file that a peer has. If it does not fit, it is downloaded again when it is needed. */
-  async keep(key: string, name: string, content: Content): Promise<void> {
+  /** Keeps a file that a peer has; see `FileStore.keep`. If it does not fit, it is downloaded again when it is needed. */
+  async keep(key: string, name: string, content: Content, isSent = false): Promise<void> {
+    const store = this.#store;
     this.#hold(key, name, content);
-    await this.#store
-      ?.keep(key, name, content)
-      .catch((error: unknown) => (isFull(error) ? this.#store!.remove(key).catch(() => {}) : undefined));
+    await store?.keep(key, name, content, isSent).catch(async (error: unknown) => {
+      if (isFull(error)) await (isSent ? store.remove(key) : store.removeCopy(key)).catch(() => {});
+    });
   }
 
   /** Resolves to false if storage has failed. */
@@ -125,13 +126,18 @@ export class FileCache {
       }
       if (own?.origin && own.origin.cluster === result.unknownIn) this.#owner.giveBack(name, id, own);
       ({ isGone } = result);
-      if (isGone) await this.forget(key);
+      if (isGone) await this.#forgetCopy(key);
       throw result.error;
     };
     const confirmed = refresh().catch((error: Error) => (known && !isGone ? known : Promise.reject(error)));
     const content = await (known ? within(CONFIRM_MS, confirmed, known) : confirmed);
     assertWanted();
     return this.#show(key, name, content);
+  }
+
+  async #forgetCopy(key: string): Promise<void> {
+    this.release(key);
+    await this.#store?.removeCopy(key).catch(() => {});
   }
 
   /** Finds the copy that belongs to the document, and moves it here from the name that the document had then. */
@@ -151,7 +157,7 @@ export class FileCache {
     const moved = { ...content, receipt: undefined };
     await this.keep(key, name, moved);
     // A copied document has the same writers, and its original is still there.
-    if (!this.#owner.writersOf(former!.slice(id.length + 1))) await this.forget(former!);
+    if (!this.#owner.writersOf(former!.slice(id.length + 1))) await this.#forgetCopy(former!);
     return moved;
   }
 

@@ -118,6 +118,25 @@ it("[ATT371] that file is reported if the device no longer has it", async () => 
   await expect(uploads(client).saved()).rejects.toMatchObject({ code: "storage" });
 });
 
+it("[ATT371] that file stays unsent when the page learns more about its cached copy", async () => {
+  const peer = await startPeer({ authorize, validate, query: false });
+  const { client, pumps } = await loadPumps([peer], { offline: crypto.randomUUID(), where: { open: true } });
+  // No list shows this record, so the copy has no writers until a document of the name has loaded.
+  await put(peer, NAME, { hours: 1 });
+  const id = addFile(client, NAME, photo);
+  await uploads(client).saved();
+  await peer.rename(NAME, "archive/1");
+  await put(peer, NAME, { signed: true });
+  await pumps.patch(NAME, { photo: id, open: true });
+  await until(() => uploads(client).state.pending[0]?.stored);
+  const document = client.open(NAME);
+  await until(() => document.state.loaded);
+  expect(await filesOf(client).store.read(id)).toMatchObject({ etag: undefined });
+  await pumps.patch(NAME, { signed: null });
+  await outbox(client).saved();
+  expect(await idsOf(peer, NAME)).toEqual([id]);
+});
+
 it("[ATT371] a sent file stays sent if its own record names it", async () => {
   const peer = await startPeer({ authorize, query: false });
   await put(peer, NAME, { hours: 1 });

@@ -58,6 +58,13 @@ export const FILE_SCENES = {
     ["rename", { site: 1, target: "bills/2" }],
     ["join", { pauseMs: 6_000 }],
   ],
+  "a photo is sent to a record that no list shows, and is saved while that is deleted": [
+    "open",
+    ["officePatch", { status: "done" }],
+    "pickPhoto",
+    ["savePhoto", { pauseMs: 20 }],
+    "officeDelete",
+  ],
   "a photo is picked for a record whose deletion was refused": [
     "officePatch",
     "open",
