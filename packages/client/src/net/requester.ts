@@ -278,7 +278,9 @@ function addCredentials(params: URLSearchParams, headers: Headers, token?: strin
 }
 
 /** Invariant 1. */
-function refusal(url: string, prefix: string | undefined, { status, headers }: Response, text: string): RequestError {
+function refusal(url: string, prefix: string | undefined, { status, headers }: Response, sent: string): RequestError {
+  // The client uses only parameters and fields that a peer of its own release accepts.
+  const text = status === 400 ? sent.replace(/unknown parameter|Unrecognized key/, "upgrade the peer: $&") : sent;
   const body = parseJson(text) as RequestError["reply"];
   const reply = typeof body?.error === "string" ? body : undefined;
   const isMeant = reply || status === 413 || status === 401 || (status === 403 && !/^\s*</.test(text));

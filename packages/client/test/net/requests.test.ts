@@ -90,3 +90,15 @@ it.for([
   expect(await outcomeOf(api("/documents/a", { method: "POST" }))).toEqual(expected);
   expect(written).toEqual(expectedPeers);
 });
+
+it.for([
+  ["unknown parameter storeOwner; this route accepts prefix, length, offset, upload", true],
+  ['writes.0: Unrecognized key: "drafts"', true],
+  ["prefix is given more than once", false],
+])("[WEB860] the refusal %j asks to upgrade the peer: %s", async ([error, isOlder]) => {
+  vi.stubGlobal("fetch", async () => Response.json({ error }, { status: 400 }));
+  const refused = requesterWith().send("documents");
+  const { message, reply } = await withFakeTime(refused.catch((failure) => failure));
+  expect(message.includes("upgrade the peer")).toBe(isOlder);
+  expect(reply.error.includes("upgrade the peer")).toBe(isOlder);
+});
