@@ -15,7 +15,7 @@ export function describe<Some extends Aspect>(content: StoredContent, wanted: Wa
   const doc = (): Y.Doc => (loaded ??= loadVisible(parts, deleteSet));
   const compute: { readonly [One in Aspect]: () => Aspects[One] } = {
     contentDigest: () => digestOf(doc()),
-    roots: () => packRoots(rootsOf(doc(), wanted.as)),
+    roots: () => packRoots(rootsOf(doc(), wanted.as, wanted.formatting)),
     kinds: () => Object.fromEntries([...rootKinds(doc())].sort(([left], [right]) => (left < right ? -1 : 1))),
     record: () => recordJson(doc()),
     update: () => {

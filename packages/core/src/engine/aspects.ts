@@ -20,6 +20,8 @@ export interface Wanted<Some extends Aspect = Aspect> {
   readonly aspects: readonly Some[];
   /** Overrides the inferred kind of one of the `roots`. */
   readonly as?: { readonly root: string; readonly kind: RootContent["kind"] } | undefined;
+  /** Shows the formatting of every Y.Text in the `roots` as tags. */
+  readonly formatting?: boolean | undefined;
 }
 
 export interface StoredContent {

@@ -59,7 +59,7 @@ function list(store: Store, name: string): Version[] {
 }
 
 /** The result also has the other aspects that are wanted. */
-function show(store: Store, name: string, id: string, { aspects, as }: Wanted<PastAspect>): DescribedPast<"update"> {
+function show(store: Store, name: string, id: string, wanted: Wanted<PastAspect>): DescribedPast<"update"> {
   const base = parseBase(id);
   const found = base === undefined ? readKnownVersion(store, name, id) : readBase(store, name, base);
   const { update, waiting, atMs, incarnation, fingerprint } = found;
@@ -70,7 +70,7 @@ function show(store: Store, name: string, id: string, { aspects, as }: Wanted<Pa
     state: "alive",
     incarnation,
     fingerprint,
-    ...describe(content, { aspects: aspects.filter((aspect) => aspect !== "update"), as }),
+    ...describe(content, { ...wanted, aspects: wanted.aspects.filter((aspect) => aspect !== "update") }),
     update: waiting === undefined ? update : mergeUpdates([update, waiting]),
     whole: true,
     changedAt: undefined,

@@ -2,11 +2,14 @@
 import { z } from "zod";
 import type { Conflict } from "../../api/conflicts.ts";
 import { DOCUMENTS_PAGE_MAX } from "../../base/limits.ts";
+import { rootsJson } from "../../documents/packed-roots.ts";
 import { conflictNotFound, visibleTo, withoutRemoved } from "../../features/conflicts/visibility.ts";
 import { checkExpectation } from "../conditions.ts";
 import { errorReply } from "../error-reply.ts";
+import { objectReply } from "../reply.ts";
 import { list, prefixScope, route, text, waiting, whole } from "../route.ts";
 import type { Caller, RouteContext } from "../route.ts";
+import { roots } from "./documents.ts";
 
 /** Documents on a page, each of which may have a thousand conflicts. */
 const PAGE = 100;
@@ -60,10 +63,22 @@ export const conflictRoutes = {
   "GET /conflicts/{name}": route({
     summary: "List the content of a document that concurrent edits have hidden",
     right: "read",
-    result: z.object({ conflicts: list(conflict), unreadable }),
-    handle: async ({ peer, name, caller }) => {
+    history: (search) => search.has("preview"),
+    query: {
+      preview: text()
+        .describe("A conflict's id. Also return `roots` as restoring it would leave them. It needs the history right.")
+        .optional(),
+    },
+    result: z.object({
+      conflicts: list(conflict),
+      unreadable,
+      roots: roots.describe("With `preview`. They are read as with `formatting=true`.").optional(),
+    }),
+    handle: async ({ peer, conflicts, name, caller, query: { preview } }) => {
       const found = await peer.conflicts({ name });
-      return { conflicts: shownTo(caller, found), ...ifAny(found.unreadable) };
+      const listing = { conflicts: shownTo(caller, found), ...ifAny(found.unreadable) };
+      if (preview === undefined) return listing;
+      return objectReply({ ...listing, roots: rootsJson(await conflicts.preview(name, preview)) });
     },
   }),
 

@@ -68,11 +68,14 @@ const written = z.object({
   ),
 });
 
-/** Parameters that select a root and give its type, which Yjs does not store. */
+/** Parameters that select a root and say how to read it, because Yjs does not store its type. */
 export const asKind = {
   root: text().describe("Return only this root.").optional(),
   kind: choice(...KINDS)
     .describe("The root's type, if it cannot be inferred from the content.")
+    .optional(),
+  formatting: flag()
+    .describe("Show the formatting and embeds of every `Y.Text` as tags, for comparing. Its text is not escaped.")
     .optional(),
 };
 
@@ -99,7 +102,7 @@ export const documentRoutes = {
     otherTypes: [TEXT, MARKDOWN, UPDATE],
     handle: async (context) => {
       const { show, name, query, headers } = context;
-      const { format = "json", root, kind } = query;
+      const { format = "json", root, kind, formatting } = query;
       if (isRichFormat(format)) {
         const rendered = await context.content.render(name, undefined, { root, format });
         return contentReply({ ...rendered, base: issueBase(context, rendered.base) });
@@ -107,7 +110,7 @@ export const documentRoutes = {
       const as = root !== undefined && kind !== undefined ? { root, kind } : undefined;
       const read = async <Some extends Aspect>(...aspects: readonly Some[]): Promise<Described<Some>> => {
         let base: string | undefined;
-        const detail = await show(name, { aspects, as }, () => (base = currentBase(context)));
+        const detail = await show(name, { aspects, as, formatting }, () => (base = currentBase(context)));
         if (detail === undefined || (detail.state === "deleted" && format !== "json")) throw notFound(name);
         headers["etag"] = etagOf(detail);
         if (detail.incomplete) headers[INCOMPLETE_HEADER] = "true";

@@ -66,13 +66,13 @@ export const historyRoutes = {
       whole: z.boolean().describe("False if content is missing because log rows were damaged."),
       update: z.base64(),
     }),
-    handle: async ({ history, versions, content, name, query: { format, root, kind, ...when } }) => {
+    handle: async ({ history, versions, content, name, query: { format, root, kind, formatting, ...when } }) => {
       const as = root !== undefined && kind !== undefined ? { root, kind } : undefined;
       const target = targetOf(when);
       const read = <Some extends PastAspect>(...aspects: readonly Some[]): Promise<DescribedPast<Some>> =>
         typeof target === "string"
-          ? versions.show(name, target, { aspects, as })
-          : history.show(name, target, { aspects, as });
+          ? versions.show(name, target, { aspects, as, formatting })
+          : history.show(name, target, { aspects, as, formatting });
       if (isRichFormat(format))
         return contentReply(await content.renderPast(await read("update"), { ...when, root, format }));
       if (format === "text") {

@@ -23,6 +23,27 @@ import {
 const authorize = ({ token }) => ({ user: token, access: "write", history: token === "ann" });
 const json = async (response) => (await response).json();
 
+it.each([
+  ["a removed paragraph", (peer) => edit(peer, removeRoof)],
+  ["a deleted document", (peer) => peer.delete("a")],
+])("[CNF4] the preview of text in %s needs history, writes nothing, and equals the restore", async (_, remove) => {
+  const [peer, other] = await split(2, { authorize });
+  await remove(peer);
+  await edit(other, typing(" By Friday."), { principal: "bob" });
+  await heal([peer, other]);
+  const [ann, bob] = ["ann", "bob"].map((user) => caller(peer, user));
+  const read = () => json(ann("GET", "/documents/a?formatting=true"));
+  const before = await read();
+  const [{ id }] = await peer.conflicts({ name: "a" });
+  expect((await bob("GET", `/conflicts/a?preview=${id}`)).status).toBe(403);
+  expect((await ann("GET", "/conflicts/a?preview=none")).status).toBe(404);
+  const { roots } = await json(ann("GET", `/conflicts/a?preview=${id}`));
+  expect(roots.default.value).toContain("By Friday.");
+  expect(await read()).toEqual(before);
+  await peer.restoreConflict("a", id);
+  expect((await read()).roots).toEqual(roots);
+});
+
 it("[CNF4] a user without history sees and resolves only their own conflicts", async () => {
   const peer = await startPeer({ authorize, authors: true });
   await peer.write("a", PLAN, MARKDOWN);

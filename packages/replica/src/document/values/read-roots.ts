@@ -21,6 +21,8 @@ export type JsonValue = null | boolean | number | string | JsonValue[] | { [key:
 interface Reading {
   /** Without it, XML is reduced to its text. */
   readonly markup: boolean;
+  /** A Y.Text gets tags for its formatting and embeds. */
+  readonly formatting?: boolean | undefined;
   readonly spend?: Spend | undefined;
 }
 
@@ -46,17 +48,19 @@ export function loadVisible(parts: readonly Uint8Array[], deleteSet: Uint8Array)
   return loadDoc(skipTombstones(parts, deleteSet), deleteSet, { gc: false });
 }
 
-/** Like {@link readRoots}, for the result of {@link loadVisible}. */
+/** Like {@link readRoots}, for the result of {@link loadVisible}. With `formatting`, every Y.Text shows it as tags. */
 export function rootsOf(
   doc: Y.Doc,
   as?: { readonly root: string; readonly kind: RootKind },
+  formatting?: boolean,
 ): Record<string, RootValue> {
+  const reading = { markup: true, formatting };
   const kinds = rootKinds(doc);
   if (as !== undefined) kinds.set(as.root, as.kind);
   const roots = nullPrototype<RootValue>();
   for (const [name, kind] of [...kinds].sort(([left], [right]) => (left < right ? -1 : 1))) {
     const root = doc.share.get(name);
-    roots[name] = { kind, value: root === undefined ? emptyValue(kind) : rootValue(root, kind) };
+    roots[name] = { kind, value: root === undefined ? emptyValue(kind) : typeValue(root, kind, 1, reading) };
   }
   return roots;
 }
@@ -90,7 +94,7 @@ function typeValue(type: SharedType, kind: RootKind, depth: number, reading: Rea
   if (depth > TYPE_DEPTH_MAX) return null;
   switch (kind) {
     case "text":
-      return textValue(type);
+      return reading.formatting ? markupOf(type, depth, reading.spend, true) : textValue(type);
     case "xml":
       return reading.markup ? markupOf(type, depth, reading.spend) : textInside(type, depth);
     case "map":
@@ -146,9 +150,9 @@ function contentValue(value: unknown, depth: number, reading: Reading): JsonValu
   return typeValue(value as SharedType, nestedKind(value as SharedType), depth, reading);
 }
 
-function markupOf(type: SharedType, depth: number, spend: Spend | undefined): string {
+function markupOf(type: SharedType, depth: number, spend: Spend | undefined, isVerbatim?: boolean): string {
   const inner = { markup: false, spend };
-  return writeXml(type, depth, { toJson: (value, at) => contentValue(value, at, inner), spend });
+  return writeXml(type, depth, { toJson: (value, at) => contentValue(value, at, inner), spend, isVerbatim });
 }
 
 /** Bytes become Base64, a bigint its digits, and a subdocument its guid. Other values that JSON lacks become null. */

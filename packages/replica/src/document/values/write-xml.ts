@@ -22,6 +22,8 @@ interface Writer {
   readonly toJson: (value: unknown, depth: number) => unknown;
   /** Each piece of a text repeats the tags of all its formats, so a small document can have any amount of markup. */
   readonly spend: Spend | undefined;
+  /** Leaves the text between the tags unescaped. The result is then for people, and not for a parser. */
+  readonly isVerbatim?: boolean | undefined;
 }
 
 /** The two joined strings of one tag. */
@@ -140,9 +142,9 @@ function wrap(tags: readonly Tag[], inner: string, { spend }: Writer): string {
   return tags.reduceRight((xml, { open, close }) => open + xml + close, inner);
 }
 
-function writeText(text: string, { spend }: Writer): string {
+function writeText(text: string, { spend, isVerbatim }: Writer): string {
   if (text === "") return "";
-  const escaped = escapeText(text);
+  const escaped = isVerbatim ? text : escapeText(text);
   spend?.(2 * escaped.length);
   return escaped;
 }
