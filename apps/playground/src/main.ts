@@ -25,8 +25,13 @@ document.title = `${name} · Yarrow playground`;
 byId("document-name").setAttribute("value", name);
 startTheme(byId("theme-choice"));
 
-const peers = await waitForPeers();
-new Playground(name, { peers, passes: await fetchPasses() }, asked.get("peer") ?? undefined).follow();
+// A browser removes these from a URL's path, even if they are percent-encoded, so the peer would never see the name.
+if (name === "." || name === "..") {
+  byId("notice").textContent = `A browser cannot open a document named “${name}”. Choose another name.`;
+} else {
+  const peers = await waitForPeers();
+  new Playground(name, { peers, passes: await fetchPasses() }, asked.get("peer") ?? undefined).follow();
+}
 
 /** Retries, because the page may be opened before the demo is ready. */
 async function waitForPeers(): Promise<readonly PeerAddress[]> {

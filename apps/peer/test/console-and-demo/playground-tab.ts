@@ -170,6 +170,10 @@ export class Tab {
     await this.#page.getByRole("radio", { name: theme }).check({ force: true });
   }
 
+  notice(): Promise<string> {
+    return this.#page.innerText("#notice");
+  }
+
   async reload(): Promise<void> {
     await this.#page.reload();
   }

@@ -92,6 +92,11 @@ test("[CON774] a refused name is shown with its reason, and nothing is called eq
   await allEqual(unwritten, PEERS, demo, "unwritten");
 });
 
+test("[CON774] a name that a browser removes from a URL is refused with that reason", async () => {
+  const tab = await openTab(`${demo.playground}/?document=..`);
+  await expectSoon(() => tab.notice()).toContain("cannot open a document named “..”");
+});
+
 test("with authentication on, the page logs in and shows each user's rights", async () => {
   const ready = await startDemo("signed-in", "--auth", "--peers", "2");
   const tab = await openTab(`${ready.playground}/?document=passes`);
