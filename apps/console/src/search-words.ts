@@ -16,6 +16,8 @@ const LEAD_CHARACTERS = 30;
 const EXCERPT_CHARACTERS = 120;
 /** Phones replace straight quotes with curly ones. */
 const PHRASE_OR_WORD = /["“„]([^"“”]*)["“”]?|\S+/g;
+/** A user types `Müller, Ann` or `town: Ulm`, although no value has that comma or colon. */
+const PUNCTUATION = /^[(¿¡](?=[\p{L}\p{N}])|(?<=[^,.:!?)、。])[,.:!?)、。]+$/gu;
 
 export function fold(text: string): string {
   return foldField(text) as string;
@@ -23,8 +25,10 @@ export function fold(text: string): string {
 
 /** Quotes keep a phrase together. Throws an {@link InputError}. */
 export function wordsOf(search: string): Word[] {
-  // The table shows `town: Ulm`, but no value has that colon.
-  const typed = Array.from(search.matchAll(PHRASE_OR_WORD), ([word, phrase]) => phrase ?? word.replace(/(?<=.):$/, ""));
+  const typed = Array.from(
+    search.matchAll(PHRASE_OR_WORD),
+    ([word, phrase]) => phrase ?? word.replaceAll(PUNCTUATION, ""),
+  );
   const words = [...new Set(typed.map(fold))].filter((word) => word !== "");
   if (words.length > WORDS_MAX) throw new InputError(`Search for at most ${WORDS_MAX} words, or put them in "quotes".`);
   // JSON has the price 4.50 as 4.5.

@@ -108,6 +108,8 @@ test("[CON780] finds words in names, keys, values and rich text, whatever their 
     ['"annual fee"', ["fees"]],
     ["“annual fee”", ["fees"]],
     ["annual fee", ["fees", "campaign"]],
+    ["Müller, (Łąkowa)?", ["customer-17"]],
+    ['"Müller,"', []],
     ["example.com/terms", ["fees"]],
     ["muller", ["customer-17"]],
     ["MU\u0308LLER lakowa", ["customer-17"]],
