@@ -20,6 +20,7 @@ type Sides = readonly [current: string | undefined, wanted: string | undefined];
 
 /** Each path starts with the name of its root. */
 export function drawChanges(changes: readonly Difference[], heading: string): HTMLElement {
+  if (changes.length === 0) return element("p", { class: "hint" }, "This changes no text, value or formatting.");
   const fields = changes.map((change) => ({ field: fieldOf(change), sides: textsOf(change) }));
   const rest = fields.splice(ROWS_MAX);
   const listRest = (side: 0 | 1): string =>
@@ -39,9 +40,9 @@ function fieldOf({ path }: Difference): string {
 }
 
 function textsOf({ current, value }: Difference): Sides {
-  // Quotes tell 5 from "5", and make an empty text visible.
+  // Quotes tell 5 from "5", and make an empty text visible. Indentation would be marked like a value's white space.
   const isText = [current, value].every((side) => side === undefined || (typeof side === "string" && side !== ""));
-  const textOf = (side: unknown) => (isText ? (side as string | undefined) : JSON.stringify(side, undefined, 1));
+  const textOf = (side: unknown) => (isText ? (side as string | undefined) : JSON.stringify(side));
   return [textOf(current), textOf(value)];
 }
 

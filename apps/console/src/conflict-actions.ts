@@ -1,18 +1,21 @@
 /** Restores or dismisses a conflict. Both fail if the document is no longer as the dialog showed it. */
 import { element } from "@yarrow/ui/element";
-import { ask, change } from "./api.ts";
+import { ApiError, ask, change } from "./api.ts";
 import { drawChanges } from "./changes-table.ts";
 import { changesOf } from "./conflict-changes.ts";
 import type { Conflict } from "./conflict-changes.ts";
 import { confirmAction } from "./dialog.ts";
-import { readListed, unlessChanged } from "./document-content.ts";
+import { compareRoots, readContent, readListed, unlessChanged } from "./document-content.ts";
+import type { Content } from "./document-content.ts";
 import { printable } from "./format.ts";
 import { InputError } from "./values.ts";
+import type { Difference } from "./values.ts";
 
 interface Choice {
   readonly conflict: Conflict;
   /** All conflicts that the choice closes. A word has one for each side. */
   readonly sides: readonly Conflict[];
+  readonly isAlive: boolean;
   readonly send: <Result>(method: "POST" | "DELETE") => Promise<Result>;
 }
 
@@ -21,15 +24,15 @@ export async function readConflicts(name: string, signal: AbortSignal): Promise<
 }
 
 export async function offerConflictRestore(listed: Conflict, signal: AbortSignal): Promise<void> {
-  const { conflict, sides, send } = await readChoice(listed, signal);
+  const { conflict, sides, isAlive, send } = await readChoice(listed, signal);
+  const changes = await previewOf(conflict, isAlive, signal);
   const sentences = [`This changes ${printable(conflict.name)} on all peers.`];
-  if (conflict.kind === "deleted") sentences.push("A deleted document comes back with it.");
-  if (conflict.kind === "overwritten" && !["current", "changes", "word"].some((key) => key in conflict))
-    sentences.push("The present value is gone or too long to list, so only the edit's own part is shown.");
+  if (!isAlive) sentences.push("The deleted document comes back with it.");
+  if (changes === undefined) sentences.push("The peer cannot preview the result, so only the edit itself is shown.");
   if (sides.length > 1) sentences.push("The other edits of this word are discarded.");
   await confirmAction({
     title: "Restore this edit?",
-    body: [element("p", {}, sentences.join(" ")), drawChanges(changesOf(conflict), "After restoring")],
+    body: [element("p", {}, sentences.join(" ")), drawChanges(changes ?? changesOf(conflict), "After restoring")],
     action: "Restore",
     write: async () => {
       await send("POST");
@@ -39,13 +42,16 @@ export async function offerConflictRestore(listed: Conflict, signal: AbortSignal
 }
 
 export async function offerDismissal(listed: Conflict, signal: AbortSignal): Promise<void> {
-  const { conflict, sides, send } = await readChoice(listed, signal);
+  const { conflict, sides, isAlive, send } = await readChoice(listed, signal);
+  // Restoring would bring back all of a deleted document, but dismissing discards only the edit.
+  const previews = isAlive ? await Promise.all(sides.map((side) => previewOf(side, isAlive, signal))) : [];
+  const changes = sides.flatMap((side, index) => (previews[index]?.length ? previews[index] : changesOf(side)));
   const discarded = sides.length > 1 ? "All edits of this word are" : "The hidden edit is";
   await confirmAction({
     title: "Dismiss this conflict?",
     body: [
       element("p", {}, `${printable(conflict.name)} stays as it is now. ${discarded} discarded on all peers.`),
-      drawChanges(sides.flatMap(changesOf), "Discarded"),
+      drawChanges(changes, "Discarded"),
     ],
     action: "Dismiss",
     isDestructive: true,
@@ -58,7 +64,8 @@ export async function offerDismissal(listed: Conflict, signal: AbortSignal): Pro
 
 /** The fingerprint is read first, so that it is never newer than the values in the dialog. */
 async function readChoice({ name, id }: Conflict, signal: AbortSignal): Promise<Choice> {
-  const headers = unlessChanged(await readListed(name, signal));
+  const document = await readListed(name, signal);
+  const headers = unlessChanged(document);
   const all = await readConflicts(name, signal);
   const conflict = all.find((one) => one.id === id);
   if (conflict === undefined) throw new InputError("This conflict has already been resolved.");
@@ -66,6 +73,28 @@ async function readChoice({ name, id }: Conflict, signal: AbortSignal): Promise<
   return {
     conflict,
     sides: group === undefined ? [conflict] : all.filter(({ word }) => word?.group === group),
+    isAlive: document?.state === "alive",
     send: (method) => change("conflicts/", { method, query: { name, conflict: id }, headers }),
   };
+}
+
+/**
+ * What restoring would change in the document, which a listed conflict shows without formatting or long surroundings.
+ * Undefined if the peer refuses, as for an edit that has no place. The user must still be able to dismiss that.
+ */
+async function previewOf(
+  { name, id }: Conflict,
+  isAlive: boolean,
+  signal: AbortSignal,
+): Promise<Difference[] | undefined> {
+  try {
+    const [now, restored] = await Promise.all([
+      isAlive ? readContent(name, undefined, signal, "formatted") : undefined,
+      ask<Pick<Content, "roots">>("conflicts/", { query: { name, preview: id }, signal }),
+    ]);
+    return compareRoots(now?.roots ?? {}, restored.roots);
+  } catch (error) {
+    if (error instanceof ApiError) return undefined;
+    throw error;
+  }
 }

@@ -87,6 +87,8 @@ export class ConflictList {
     }
     const other = this.#others.get(keyOf(conflict));
     const cause = `${edit} ${CAUSES[kind]}.`;
+    if (kind === "overwritten" && !("current" in conflict || "changes" in conflict))
+      return `${cause} The current value is gone, or too long to list here.`;
     return other ? `${cause} The current value is by ${printable(other)}.` : cause;
   }
 

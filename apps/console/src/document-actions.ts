@@ -3,12 +3,9 @@ import { element } from "@yarrow/ui/element";
 import { change } from "./api.ts";
 import { drawChanges } from "./changes-table.ts";
 import { confirmAction } from "./dialog.ts";
-import { readContent, readMarkup, unlessChanged } from "./document-content.ts";
+import { compareRoots, readContent, unlessChanged } from "./document-content.ts";
 import type { Content, Moment } from "./document-content.ts";
 import { printable } from "./format.ts";
-import { readableText, unescapeXml } from "./rich-text.ts";
-import { differences, isFields } from "./values.ts";
-import type { Difference } from "./values.ts";
 
 export function offerDeletion(shown: Content): Promise<boolean> {
   const { name } = shown;
@@ -20,12 +17,7 @@ export function offerDeletion(shown: Content): Promise<boolean> {
         {},
         `${printable(name)} will be deleted on all peers. You can restore it for as long as its history is kept.`,
       ),
-      drawChanges(
-        Object.entries(shown.roots).flatMap(([root, { kind, value }]) =>
-          compareRoot(root, kind === "xml" ? readableText(value as string) : value, undefined),
-        ),
-        "After deleting",
-      ),
+      drawChanges(compareRoots(shown.roots, {}), "After deleting"),
     ],
     action: "Delete",
     isDestructive: true,
@@ -37,31 +29,15 @@ export function offerDeletion(shown: Content): Promise<boolean> {
 }
 
 export async function offerRestore(name: string, moment: Moment, label: string, signal: AbortSignal): Promise<void> {
-  const [now, past] = await Promise.all([readContent(name, undefined, signal), readContent(name, moment, signal)]);
-  const changes: Difference[] = [];
-  for (const root of Object.keys({ ...now.roots, ...past.roots })) {
-    const current = now.roots[root];
-    const earlier = past.roots[root];
-    let sides = [current?.value, earlier?.value];
-    if (current?.kind === "xml" || earlier?.kind === "xml") {
-      const readable = sides.map((side) => (typeof side === "string" ? readableText(side, "formatted") : side));
-      // The XML itself shows a difference that the readable form omits.
-      if (readable[0] !== readable[1]) sides = readable;
-    } else if (current?.kind === "text" && earlier?.kind === "text") {
-      const markup = await Promise.all([undefined, moment].map((when) => readMarkup(name, root, when, signal)));
-      if (markup[0] !== markup[1] && markup.some((xml) => xml.includes("<"))) sides = markup.map(unescapeXml);
-    }
-    changes.push(...compareRoot(root, sides[0], sides[1]));
-  }
-  const hasFields = Object.values(past.roots).some(({ kind }) => kind === "map" || kind === "array");
-  const same = hasFields
-    ? "Its text and values are the same as now. The formatting of a Y.Text within a field is not compared."
-    : "Its text and formatting are the same as now.";
+  const [now, past] = await Promise.all([
+    readContent(name, undefined, signal, "formatted"),
+    readContent(name, moment, signal, "formatted"),
+  ]);
   await confirmAction({
     title: `Restore ${label}?`,
     body: [
       element("p", {}, `This is a new edit of ${printable(name)}, so its present state stays in the history.`),
-      changes.length > 0 ? drawChanges(changes, "After restoring") : element("p", { class: "hint" }, same),
+      drawChanges(compareRoots(now.roots, past.roots), "After restoring"),
     ],
     action: "Restore",
     write: async () => {
@@ -70,10 +46,4 @@ export async function offerRestore(name: string, moment: Moment, label: string, 
       return changed ? "The document is restored." : "The document already had this content.";
     },
   });
-}
-
-/** A map that only one side has is compared field by field too. */
-function compareRoot(root: string, current: unknown, value: unknown): Difference[] {
-  const missing = isFields(current ?? value) ? {} : undefined;
-  return differences(current ?? missing, value ?? missing, [root]);
 }

@@ -1,19 +1,21 @@
-/** Reads and draws the roots of a document. */
+/** Reads, compares and draws the roots of a document. */
 import { element } from "@yarrow/ui/element";
 import { ask } from "./api.ts";
 import type { Listed, ListPage } from "./folders.ts";
 import { count, formatNumber, printable } from "./format.ts";
 import { badge, withCode } from "./render.ts";
 import { readableText } from "./rich-text.ts";
-import { isFields } from "./values.ts";
-import type { Fields } from "./values.ts";
+import { differences, isFields } from "./values.ts";
+import type { Difference, Fields } from "./values.ts";
+
+type Roots = Readonly<Record<string, { readonly kind: string; readonly value: unknown }>>;
 
 export interface Content {
   readonly name: string;
   readonly state: "alive" | "deleted" | "absent";
   readonly incarnation: number;
   readonly fingerprint: string;
-  readonly roots: Readonly<Record<string, { readonly kind: string; readonly value: unknown }>>;
+  readonly roots: Roots;
   readonly whole?: boolean;
 }
 
@@ -30,8 +32,14 @@ const TYPES: Readonly<Record<string, string>> = {
 };
 
 /** The name goes in the query, because a browser would rewrite a path such as `a/../b`. */
-export function readContent(name: string, moment?: Moment, signal?: AbortSignal): Promise<Content> {
-  return ask(moment === undefined ? "documents/" : "past/", { query: { name, ...moment }, signal });
+export function readContent(
+  name: string,
+  moment?: Moment,
+  signal?: AbortSignal,
+  style: "plain" | "formatted" = "plain",
+): Promise<Content> {
+  const query = { name, ...moment, formatting: style === "formatted" ? true : undefined };
+  return ask(moment === undefined ? "documents/" : "past/", { query, signal });
 }
 
 /** The document's entry in the list of names, which costs less than its content. */
@@ -40,16 +48,20 @@ export async function readListed(name: string, signal: AbortSignal): Promise<Lis
   return documents.find((found) => found.name === name);
 }
 
-/** A Y.Text as XML, in which its formatting and embeds are elements. */
-export async function readMarkup(
-  name: string,
-  root: string,
-  moment: Moment | undefined,
-  signal: AbortSignal,
-): Promise<string> {
-  const query = { name, root, kind: "xml", ...moment };
-  const { roots } = await ask<Content>(moment === undefined ? "documents/" : "past/", { query, signal });
-  return roots[root]?.value as string;
+/** What turning the roots `now` into `wanted` changes. Rich text is compared as a person reads it, with its formatting. */
+export function compareRoots(now: Roots, wanted: Roots): Difference[] {
+  return Object.keys({ ...now, ...wanted }).flatMap((name) => {
+    const roots = [now, wanted].map((side) => (Object.hasOwn(side, name) ? side[name] : undefined));
+    // A map that only one side has is compared field by field too.
+    const missing = roots.some((root) => root?.kind === "map") ? {} : undefined;
+    const stored = roots.map((root) => root?.value ?? missing);
+    const readable = roots.map((root, side) =>
+      root?.kind === "xml" ? readableText(root.value as string, "formatted") : stored[side],
+    );
+    // The XML itself shows a difference that the readable form omits.
+    const [current, value] = readable[0] === readable[1] ? stored : readable;
+    return differences(current, value, [name]);
+  });
 }
 
 /** Undefined unless the document is a record. */

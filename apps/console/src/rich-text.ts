@@ -58,7 +58,7 @@ function parse(xml: string): XmlElement {
   return open[0]!;
 }
 
-export function unescapeXml(text: string): string {
+function unescapeXml(text: string): string {
   return text.replaceAll(/&(#?)(\w+);/g, (all, isCode: string, name: string) =>
     isCode === "" ? (ENTITIES[name] ?? all) : String.fromCodePoint(Number(name)),
   );

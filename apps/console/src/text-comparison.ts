@@ -40,12 +40,15 @@ export function compareTexts(current: string, wanted: string): Stretch[] {
 
 const SYMBOLS: Readonly<Record<string, string>> = { " ": "␣", "\t": "⇥", "\r": "␍", "\n": "↵\n" };
 /** All white space and invisible characters, except a single space between words and the joiner within an emoji. */
-const INVISIBLE = /(?<!\S) | (?!\S)|[^\S ]|(?!\u200d\p{Extended_Pictographic})[\p{Cc}\p{Cf}]/gu;
+const INVISIBLE = String.raw`(?<!\S) | (?!\S)|[^\S ]|(?!\u200d\p{Extended_Pictographic}|\ufe0f)[\p{Cc}\p{Cf}\p{DI}]`;
+/** In a Latin word, a separate accent or a Cyrillic letter can look exactly like the usual character. */
+const LOOK_ALIKE = String.raw`(?<=\p{sc=Latin})[\p{M}\p{sc=Cyrillic}]|\p{sc=Cyrillic}(?=\p{sc=Latin})`;
+const HIDDEN = new RegExp(`${INVISIBLE}|${LOOK_ALIKE}`, "gu");
 
-/** Replaces the characters that a reader could not see with symbols or escapes. */
+/** Replaces the characters that a reader could not see or tell apart with symbols or escapes. */
 export function revealInvisible(text: string): string {
   return text.replaceAll(
-    INVISIBLE,
+    HIDDEN,
     (found) => SYMBOLS[found] ?? `\\u${found.codePointAt(0)!.toString(16).padStart(4, "0")}`,
   );
 }

@@ -27,7 +27,8 @@ test.each([
   [" a b  c ", "␣a b␣␣c␣"],
   ["\t\r\n", "⇥␍↵\n"],
   ["a\u00a0b\u200b\u202e", String.raw`a\u00a0b\u200b\u202e`],
-  ["👩‍💻", "👩‍💻"],
+  ["👩‍💻 ❤️ café да", "👩‍💻 ❤️ café да"],
+  ["cafe\u0301 p\u0430y \u0440ay a\u3164", String.raw`cafe\u0301 p\u0430y \u0440ay a\u3164`],
 ])("[CON770] marked %j is shown as %j", (text, shown) => expect(revealInvisible(text)).toBe(shown));
 
 test.each([

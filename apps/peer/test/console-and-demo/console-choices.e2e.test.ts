@@ -106,10 +106,12 @@ describe("a choice", () => {
   test.each([
     ["rich text", (doc) => doc.getXmlFragment("default").get(0).get(0)],
     ["a Y.Text", (doc) => doc.getText("notes")],
+    ["a field", (doc) => doc.getMap("data").get("notes")],
   ])("[CON770] shows a difference of formatting in %s", async (name, textIn) => {
     const doc = new Y.Doc();
     doc.getXmlFragment("default").insert(0, [new Y.XmlElement("paragraph")]);
     doc.getXmlFragment("default").get(0).insert(0, [new Y.XmlText()]);
+    doc.getMap("data").set("notes", new Y.Text());
     textIn(doc).insert(0, "Pay the annual fee to R&D");
     textIn(doc).format(8, 6, { bold: true });
     await merge(name, doc);
@@ -120,6 +122,58 @@ describe("a choice", () => {
     await page.click("#reader-versions button");
     await expectText(page, "dialog tbody", "Pay the <bold>annual</bold> fee to R&D");
     await expectMarks(page, "dialog").toEqual(["<bold>", "</bold>"]);
+  });
+
+  test("[CON770] shows the formatting in which the sides of a conflict differ", async () => {
+    for (const [index, format] of ["italic", "bold"].entries()) {
+      const doc = Object.assign(new Y.Doc(), { clientID: index + 1 });
+      const paragraph = new Y.XmlElement("paragraph");
+      doc.getMap("data").set("note", new Y.XmlFragment()).insert(0, [paragraph]);
+      paragraph.insert(0, [new Y.XmlText()]);
+      paragraph.get(0).insert(0, "Pay the fee", { [format]: true });
+      await merge("styled", doc);
+    }
+    const page = await edit("styled");
+    for (const action of ["dismiss", "restore"]) {
+      await choose(page, action);
+      await expectMarks(page, "dialog").toEqual(["bold", "bold", "italic", "italic"]);
+      await page.keyboard.press("Escape");
+      await page.waitForSelector("dialog", { state: "detached" });
+    }
+  });
+
+  test("[CON770] marks only the differing element of a joined array that is too long for the list", async () => {
+    const base = new Y.Doc();
+    base.getArray("rows").push(Array.from({ length: 6_000 }, (_, index) => index));
+    await merge("joined", base);
+    for (const [index, value] of ["first", "second"].entries()) {
+      const doc = Object.assign(new Y.Doc(), { clientID: index + 1 });
+      Y.applyUpdate(doc, Y.encodeStateAsUpdate(base));
+      const update = new Promise((resolve) => doc.once("update", resolve));
+      doc.transact(() => {
+        doc.getArray("rows").delete(3_000);
+        doc.getArray("rows").insert(3_000, [value]);
+      });
+      await send(peer, "POST", { name: "joined" }, await update, "application/octet-stream");
+    }
+    const page = await edit("joined");
+    await expectText(page, ".cause", "too long to list here");
+    await page.click('.conflict:has(ins:has-text("first")) [data-action="restore"]');
+    await expectMarks(page, "dialog").toEqual([expect.stringMatching(/^[",]+second[",]*$/)]);
+  });
+
+  test("[CON770] shows a conflict that cannot be restored, and dismisses it", async () => {
+    await collide("former", { price: 5 }, { price: 6 });
+    await api("DELETE", "documents/former");
+    const page = await edit("former");
+    await choose(page, "restore");
+    await expectText(page, "dialog", "cannot preview");
+    await page.keyboard.press("Escape");
+    await page.waitForSelector("dialog", { state: "detached" });
+    await choose(page, "dismiss");
+    await expectMarks(page, "dialog").toEqual(["5"]);
+    await page.click("dialog .primary");
+    await soon(() => conflictsOf("former")).toEqual([]);
   });
 
   test("[CON770] compares an earlier state with the present one, also for a reader", async () => {
