@@ -5,7 +5,7 @@ import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { outbox } from "../../src/outbox.ts";
 import { startClient } from "../clients.ts";
 import { BACKENDS } from "../storage/backends.ts";
-import { authorize, goOffline, loadPumps, put, stored } from "./collections.ts";
+import { authorize, goOffline, intercept, keptValues, loadPumps, openPumps, put, stored } from "./collections.ts";
 
 useIndexedDb();
 
@@ -105,6 +105,63 @@ describe.each(BACKENDS.slice(0, 2))("on %s, a deletion", (_, backend) => {
       expect(await stored(peer, name)).toBeUndefined();
     },
   );
+});
+
+describe.each(BACKENDS.slice(0, 2))("on %s, a deletion gives up no later typing", (_, backend) => {
+  const STRANDED = { kind: "document", name: NAME, error: { code: "deleted" } };
+
+  it("[COL815] in a draft, while it waits for a peer's answer", async () => {
+    const peer = await startPeer({ authorize, validate: { "pumps/": () => "Closed" }, query: false });
+    const { client, pumps } = openPumps([peer], { offline: crypto.randomUUID(), storage: backend() });
+    const unsent = outbox(client);
+    const form = client.open(NAME);
+    form.doc.getText("body").insert(0, "earlier");
+    const deleted = pumps.delete(NAME);
+    form.doc.getText("body").insert(0, "later");
+    await deleted;
+    expect(form.state.connection).toBe("deleted");
+    await expect.poll(() => unsent.state.items.filter(({ kind }) => kind === "document")).toMatchObject([STRANDED]);
+  });
+
+  it("[COL815] in the draft of a tab that has not heard of it", async () => {
+    const { peer, options, client, pump } = await startRefusedDraft(backend);
+    const unsent = outbox(client);
+    const { pumps } = await loadPumps([peer], options);
+    const deleted = pumps.delete(NAME);
+    pump.doc.getText("body").insert(0, "later");
+    await deleted;
+    await until(() => pump.state.connection === "deleted");
+    await expect.poll(() => unsent.state.items.filter(({ kind }) => kind === "document")).toMatchObject([STRANDED]);
+  });
+
+  it("[COL815] in a document that was empty, which becomes a new record", async () => {
+    const peer = await startPeer({ authorize, query: false });
+    const { client, pumps } = openPumps([peer], { offline: crypto.randomUUID(), storage: backend() });
+    const deleted = pumps.delete(NAME);
+    const form = client.open(NAME);
+    form.provider.disconnect();
+    form.doc.getMap("data").set("price", 5);
+    await deleted;
+    await pumps.saved();
+    form.provider.connect();
+    await form.saved();
+    expect(await stored(peer, NAME)).toEqual({ price: 5 });
+  });
+});
+
+it("[COL816] typing that overtakes the deletion of an unseen record becomes a conflict", async () => {
+  const peer = await startPeer({ authorize, query: false });
+  const typed = Promise.withResolvers<void>();
+  intercept((_url, _body, send) => typed.promise.then(send));
+  const { client, pumps } = openPumps([peer]);
+  const deleted = pumps.delete(NAME);
+  const form = client.open(NAME);
+  form.doc.getMap("data").set("price", 5);
+  await form.saved();
+  typed.resolve();
+  await deleted;
+  await pumps.saved();
+  await expect.poll(() => keptValues(peer)).toEqual([{ price: 5 }]);
 });
 
 it("[COL90] a draft whose name has ended meanwhile does not come back from its document", async () => {

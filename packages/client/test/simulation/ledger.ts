@@ -239,7 +239,9 @@ export class Ledger {
         const isLater = this.changes.indexOf(source) > this.changes.indexOf(change);
         // The store may put the calls that two tabs make at the same instant in either order.
         const isSimultaneous = source.tab !== change.tab && source.at === change.at;
-        if (isLater && !isSimultaneous && source.tab?.device === device) continue;
+        // Any tab may send the call, and another tab's typing reaches it through a peer, like another user's.
+        const mayBeForeign = source.isTyped && device.slots.some((tab) => tab !== source.tab);
+        if (isLater && !isSimultaneous && !mayBeForeign && source.tab?.device === device) continue;
         if (!mayAwaitRecord(change)) continue;
         change.seen.add(word);
         change.appliedTo.push(word);

@@ -525,6 +525,15 @@ export const SCENES = {
     "type",
     "reload",
   ],
+  "a draft gets further typing while its deletion waits for a first answer": [
+    ["typeMistake", { pauseMs: 5 }],
+    ["delete", { pauseMs: 5 }],
+    "type",
+  ],
+  "a document is begun while the deletion of its name waits for a first answer": [
+    ["delete", { pauseMs: 0 }],
+    "typeUnseen",
+  ],
   "two tabs without the right to write patch a deleted record's name, and one deletes the draft": [
     "recycle",
     "demote",

@@ -10,6 +10,7 @@
  */
 import * as Y from "yjs";
 import { ATTEMPT_NOTE_MS, PROMPT_ANSWER_MS } from "../../wire/collection-limits.ts";
+import type { Call } from "../model/call.ts";
 import { offer, refuse, skip } from "../model/pending.ts";
 import type { Refusal, Sealed } from "../model/pending.ts";
 import { isSuperseded, needsAnswer, refusalOf, seal, signatureOf } from "../model/seal.ts";
@@ -103,8 +104,7 @@ export class Sealer {
         page: queue.page,
         present: rows.get(name) ?? { incarnation: 0, cluster: rows.scopes.clusterOf(name), state: undefined },
         writer,
-        isPrompt: ({ order, madeAt = 0 }) =>
-          order > this.#delayedOrder && Math.abs(environment.now() - madeAt) < PROMPT_ANSWER_MS,
+        isPrompt: (call) => this.#isPrompt(name, call),
         newWriter: () => environment.newWriter(),
       });
     } catch (error) {
@@ -113,6 +113,14 @@ export class Sealer {
       this.refused({ name, calls: pending.calls, writes: [] }, refusal);
       return undefined;
     }
+  }
+
+  /** An answer is also too late if it has what the user has typed since the call. */
+  #isPrompt(name: string, call: Call): boolean {
+    const { environment, documents } = this.#context;
+    const { order, madeAt = 0 } = call;
+    const isInTime = order > this.#delayedOrder && Math.abs(environment.now() - madeAt) < PROMPT_ANSWER_MS;
+    return isInTime && !documents.hasLaterEdits(name, call);
   }
 
   /** While the store is blocked, each page sends only its own calls. Otherwise two could seal the same ones. */
