@@ -4,7 +4,6 @@
  */
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
-import { MODELS, visit } from "@yarrow/core/test/features/conflicts/boards.ts";
 import {
   contentOf,
   cut,
@@ -22,7 +21,6 @@ import { FAULT_SCENES } from "./simulation/fault-scenes.ts";
 const FAULT_TESTS = {
   "A late removal in moved content": ["known-faults.test.ts", "† a removed block stays"],
   "One conflict that two disconnected sites restore": ["known-faults.test.ts", "† two sites restore one sale twice"],
-  "A `YKeyValue` field that is set back after a revert": ["known-faults.test.ts", "† a restore skips a field"],
   "A [move between spaces](documents.md#late-changes)": [
     "known-faults.test.ts",
     "† late changes miss a moved document",
@@ -62,24 +60,6 @@ it("† two sites restore one sale twice", async () => {
   for (const peer of peers) await peer.restoreConflict("bill", (await peer.conflicts({ name: "bill" }))[0].id);
   await heal(peers);
   expect((await stored(peers[0], "bill")).sales.toSorted()).toEqual(["cake", "tea", "tea", "tea", "water"]);
-});
-
-it("† a restore skips a field that has its value from before a revert", async () => {
-  const peers = await split();
-  const open = (peer, change?, client?) => visit(MODELS.YKeyValue, peer, "board", change, client);
-  await open(peers[0], (page) => page.add("box", 1));
-  const version = await peers[0].saveVersion("board", { label: "Empty" });
-  await open(peers[0], (page) => page.type("box", "Ann's"));
-  await peers[0].restoreVersion("board", version.id);
-  await heal(peers);
-  await cut(peers);
-  await open(peers[0], (page) => page.type("box", "Ann's"), 1);
-  await open(peers[1], (page) => page.set("box", 2), 2);
-  await heal(peers);
-  await open(peers[0]);
-  const [{ id, value }] = await peers[0].conflicts({ name: "board" });
-  await peers[0].restoreConflict("board", id);
-  expect([value.lines, await open(peers[0])]).toEqual([["Ann's"], [{ id: "box", x: 2, lines: [] }]]);
 });
 
 it("† late changes miss a moved document", async () => {

@@ -113,7 +113,7 @@ class Describer {
       if (conflict === undefined || this.#isEqualToWinner(top, valueOf(conflict))) return [];
       const changes =
         top.content instanceof Y.ContentAny
-          ? lostChanges(this.#baseOf(top)?.value, top.content.arr.at(-1), this.#winningValue(top))
+          ? lostChanges([this.#baseOf(top)?.value], top.content.arr.at(-1), this.#winningValue(top))
           : undefined;
       if (changes === null) return [];
       const whole = replay?.rivals.isFirstValue(top) === true && { isWhole: true as const };
@@ -131,8 +131,8 @@ class Describer {
 
   /** An entry that YKeyValue has dropped is an overwritten field of the entry that has its key now. */
   #describeDropped(item: Y.Item, { dropped, arrivals }: Replay): Finding[] {
-    return dropped.within(item).flatMap(({ id, key, val, base, winner }) => {
-      const [changes, source] = [lostChanges(base, val, winner), [id.client, id.clock] as const];
+    return dropped.within(item).flatMap(({ id, key, val, bases, winner }) => {
+      const [changes, source] = [lostChanges(bases, val, winner), [id.client, id.clock] as const];
       if (changes === null || jsonTextOf(val) === jsonTextOf(winner)) return [];
       const field = { path: [this.#indexOf(item), "val"], identity: aliasOf({ key, val })!, source };
       return {

@@ -18,12 +18,21 @@ interface Entry {
   readonly array: SharedType;
 }
 
+interface DroppedEntry extends Entry {
+  readonly val: unknown;
+  readonly winner: unknown;
+  /** The values that both may have replaced, latest first. It is empty if they are unknown. */
+  readonly bases: readonly unknown[];
+}
+
 export class DroppedEntries {
   readonly #doc: Y.Doc;
   readonly #arrivals: Arrivals;
   readonly #seen: SeenClocks = new Map();
   /** The entries by key, of the arrays that have lost one. Deleted ones are removed when their key is next examined. */
   readonly #arrays = new Map<SharedType, Map<string, Entry[]>>();
+  /** The same with the deleted entries, in their order. It is valid until the next update. */
+  readonly #histories = new Map<SharedType, Map<string, Entry[]>>();
   readonly #winners = new Map<string, Entry>();
 
   constructor(doc: Y.Doc, arrivals: Arrivals) {
@@ -33,6 +42,7 @@ export class DroppedEntries {
 
   /** Call it for each update that has just been applied, with its structs. Returns the entries that it has dropped. */
   note(arrival: Arrival, structs: readonly IdRange[]): (IdRange & { readonly wasOnline: boolean })[] {
+    this.#histories.clear();
     for (const entry of this.#arrays.size === 0 ? [] : this.#entriesIn(structs)) {
       const keys = this.#arrivals.of(entry.id) === arrival ? this.#arrays.get(entry.array) : undefined;
       if (keys?.get(entry.key)?.push(entry) === undefined) keys?.set(entry.key, [entry]);
@@ -50,22 +60,19 @@ export class DroppedEntries {
     return this.#winners.size > 0 && this.#winners.has(JSON.stringify(id));
   }
 
-  /** The dropped entries of an item, each with the winning value, and with the one that both had replaced if it is known. */
-  within(item: Y.Item): (Entry & Readonly<Record<"val" | "winner" | "base", unknown>>)[] {
+  /** The dropped entries of an item. */
+  within(item: Y.Item): DroppedEntry[] {
     return this.#entriesIn([item]).flatMap((entry) => {
       const winner = this.#winners.get(JSON.stringify(entry.id));
       if (winner === undefined) return [];
-      return { ...entry, val: this.#valueOf(entry), winner: this.#valueOf(winner), base: this.#baseOf(entry, winner) };
+      const bases = this.#basesOf(entry, winner).map((base) => this.#valueOf(base));
+      return { ...entry, val: this.#valueOf(entry), winner: this.#valueOf(winner), bases };
     });
   }
 
   #winnerOver(lost: Entry, arrival: Arrival): Entry | undefined {
     const { array, key, id } = lost;
-    if (!this.#arrays.has(array))
-      this.#arrays.set(
-        array,
-        Map.groupBy(this.#entriesIn([...itemsOf(array)]), (entry) => entry.key),
-      );
+    if (!this.#arrays.has(array)) this.#arrays.set(array, this.#entriesByKey(array));
     const keys = this.#arrays.get(array)!;
     const live = (keys.get(key) ?? []).filter((entry) => !findItem(this.#doc, entry.id)!.deleted);
     keys.set(key, live);
@@ -80,14 +87,36 @@ export class DroppedEntries {
     return winner && live.every((entry) => others.includes(entry) || this.#saw(entry, winner)) ? winner : undefined;
   }
 
-  /** Origins do not show all that an author has seen, so an entry that neither is known to have seen may be the base too. */
-  #baseOf(lost: Entry, winner: Entry): unknown {
-    for (let item = findItem(this.#doc, lost.id) ?? null; item !== null; item = item.left) {
-      const isCommon = (one: Entry): boolean => one.key === lost.key && this.#saw(lost, one) === this.#saw(winner, one);
-      const base = this.#entriesIn([item]).findLast(isCommon);
-      if (base !== undefined) return this.#saw(lost, base) ? this.#valueOf(base) : undefined;
-    }
-    return undefined;
+  /**
+   * Origins do not show all that an author has seen, such as an entry that a revert has put before the deleted ones. So
+   * each entry since the last one that both are known to have seen may be the base, unless one of them lacked it.
+   */
+  #basesOf(lost: Entry, winner: Entry): Entry[] {
+    const { array, key } = lost;
+    if (!this.#histories.has(array)) this.#histories.set(array, this.#entriesByKey(array));
+    const history = this.#histories.get(array)!.get(key)!;
+    // The author of an appended entry had nothing to its right.
+    const isAppended = findItem(this.#doc, lost.id)!.rightOrigin === null;
+    const end = isAppended ? history.findIndex(({ id }) => Y.compareIDs(id, lost.id)) : history.length;
+    const possible = history.slice(0, end).filter(this.#mayPrecede(lost)).filter(this.#mayPrecede(winner));
+    const common = possible.findLast((one) => this.#saw(lost, one) && this.#saw(winner, one));
+    if (common === undefined) return [];
+    const arrivalOf = ({ id }: Entry): number => this.#arrivals.indexOf(id);
+    const later = possible.filter((one) => arrivalOf(one) >= arrivalOf(common) && !this.#saw(common, one));
+    return [common, ...later].sort((left, right) => arrivalOf(left) - arrivalOf(right)).reverse();
+  }
+
+  /** Returns a test for the other entries that had arrived with this one at the latest, and that its sender did not lack. */
+  #mayPrecede({ id: own }: Entry): (other: Entry) => boolean {
+    const unseen = this.#arrivals.of(own)?.segment.unseen;
+    const { sv } = unseen === undefined ? Y.emptySnapshot : Y.decodeSnapshot(unseen);
+    const index = this.#arrivals.indexOf(own);
+    return ({ id }) =>
+      !Y.compareIDs(id, own) && this.#arrivals.indexOf(id) <= index && id.clock < (sv.get(id.client) ?? Infinity);
+  }
+
+  #entriesByKey(array: SharedType): Map<string, Entry[]> {
+    return Map.groupBy(this.#entriesIn([...itemsOf(array)]), (entry) => entry.key);
   }
 
   #valueOf({ id }: Entry): unknown {

@@ -23,11 +23,22 @@ export function changesBetween(base: unknown, value: unknown): FieldChange[] | u
   });
 }
 
-/** The same, without the fields that the winner has too. Null if that leaves none of them, so that nothing is lost. */
-export function lostChanges(base: unknown, value: unknown, winner: unknown): FieldChange[] | null | undefined {
-  const all = changesBetween(base, value);
-  if (all === undefined || all.length === 0 || winner === undefined || identityOf(winner) !== identityOf(value))
-    return all;
+/**
+ * The changes against any of the possible bases, of which the first is the likeliest, without the fields that the winner
+ * has too. Null if that leaves none of them, so that nothing is lost.
+ */
+export function lostChanges(
+  bases: readonly unknown[],
+  value: unknown,
+  winner: unknown,
+): FieldChange[] | null | undefined {
+  const each = bases.map((base) => changesBetween(base, value));
+  if (each.length === 0 || !each.every((changes) => changes !== undefined)) return undefined;
+  const byPath = Map.groupBy(each.flat(), ([path]) => JSON.stringify(path));
+  const isInChangedField = (path: readonly string[]): boolean =>
+    path.some((_, length) => byPath.has(JSON.stringify(path.slice(0, length))));
+  const all = [...byPath.values()].map(([change]) => change!).filter(([path]) => !isInChangedField(path));
+  if (all.length === 0 || winner === undefined || identityOf(winner) !== identityOf(value)) return all;
   const textAt = (object: unknown, path: readonly string[]): string => {
     const field = path.reduce((holder, key) => entryOf(holder, key)?.value, object);
     return field === undefined ? "" : jsonTextOf(field);

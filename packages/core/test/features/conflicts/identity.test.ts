@@ -9,6 +9,7 @@ import { schedulerOf, withDelays } from "../../delays.ts";
 import { restoreAsListed } from "../../faults/conflicts.ts";
 import { caller } from "../../integration/application.ts";
 import { settle, startPeer, temporaryFolder, until } from "../../peers.ts";
+import { MODELS, visit } from "./boards.ts";
 import { cut, edit, heal, offlineUser, patch, split } from "./outage.ts";
 
 const DATA = { format: "json", root: "data" };
@@ -99,6 +100,48 @@ describe("an entry of YKeyValue", () => {
     ]);
     await restoreAsListed(peer, conflicts[0]);
     expect((await restoreAll(peer)).slice(1)).toEqual([entry(key, { x: 5, label: "Pump" })]);
+  });
+
+  const label = (text) => (page) => page.type("box", text);
+  const writeBox = (peer, val) =>
+    peer.write("board", [{ key: "box", val }], { format: "json", root: "shapes", overwrite: true });
+  const open = (peer, change?, client?) => visit(MODELS.YKeyValue, peer, "board", change, client);
+
+  it.each([
+    ["a page", "a revert", 0],
+    ["a page", "a revert", 1],
+    ["a page", "a write", 0],
+    ["a write", "a page", 1],
+  ])("[CNF23] gets back a field that %s has set again after %s, at site %i", async (setter, undoer, site) => {
+    const peers = await split();
+    const [ann, bob] = peers;
+    await open(ann, (page) => page.add("box", 1));
+    const states = { empty: { x: 1, lines: [] }, labelled: { x: 1, lines: ["Ann's"] } };
+    const version = await ann.saveVersion("board", { label: "Empty" });
+    await open(ann, label("Ann's"));
+    if (undoer === "a revert") await ann.restoreVersion("board", version.id);
+    else if (undoer === "a write") await writeBox(ann, states.empty);
+    else await open(ann, (page) => (page.remove("box"), page.add("box", 1)));
+    await heal(peers);
+    await cut(peers);
+    await (setter === "a page" ? open(ann, label("Ann's"), 1) : writeBox(ann, states.labelled));
+    // Ann has not seen Bob's first move, so it does not make her `x` a change.
+    for (const x of [2, 3]) await open(bob, (page) => page.set("box", x), 2 ** 32 - x);
+    await heal(peers);
+    await open(peers[site]);
+    const [{ id }] = await peers[site].conflicts({ name: "board" });
+    await peers[site].restoreConflict("board", id);
+    expect(await open(peers[site])).toEqual([{ id: "box", x: 3, lines: ["Ann's"] }]);
+  });
+
+  it("[CNF23] gets back all changes of its user, and keeps the winner's, after several edits of each", async () => {
+    const peer = await meet([entry("a")], []);
+    const users = [await offlineUser(peer), await offlineUser(peer)];
+    for (const [at, { doc }] of users.entries()) doc.clientID = at + 1;
+    for (const x of [4, 5]) await users[1].send(onList(set("a", { x })));
+    for (const size of [1, 2]) await users[0].send(onList(set("a", { label: "Pump", size })));
+    await openPage(peer);
+    expect(await restoreAll(peer)).toEqual([entry("a", { x: 5, label: "Pump", size: 2 })]);
   });
 
   it("[CNF23] is not listed if the winner has its changes", async () => {

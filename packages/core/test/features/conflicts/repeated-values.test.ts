@@ -48,6 +48,11 @@ class Board {
       while (page.view().length < 3) page.add(`e${this.#added++}`, this.random.pick(VALUES));
     });
     this.#versions.push({ id: (await peer.saveVersion(this.name, { label: "start" })).id, view: this.start });
+    // The latest content of an element then comes from a revert, and differs from the one before it.
+    await this.open(peer, (page) => {
+      for (const { id } of this.start) page.set(id, this.random.pick(VALUES));
+    });
+    await peer.restoreVersion(this.name, this.#versions.at(-1).id);
     this.story.push(`an outage begins with ${JSON.stringify(this.start)}`);
     // Reverts to different versions would merge character by character, into lines that cannot be counted.
     this.version = this.random.pick(this.#versions);
