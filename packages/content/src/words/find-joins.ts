@@ -26,7 +26,7 @@ export interface Join {
   readonly doubts?: readonly Doubt[];
 }
 
-/** A new character of a word that may only have been added, and is partly in `merged`. A side that lacks it must not be restored. */
+/** A character of a word that may only have been added, and is partly in `merged`. A side that lacks it must not be restored. */
 export interface Doubt {
   readonly offset: number;
   /** Set if there is no doubt once it is known that the word's writer has deleted these characters. */
@@ -40,8 +40,8 @@ export interface LoneWriter {
   readonly sharesUpdate: "no" | "maybe" | "yes";
 }
 
-/** Reads `offsets` for each writer of the stretch among them. */
-export type LoneWriters = (offsets: readonly number[], stretch: readonly number[]) => Iterable<LoneWriter>;
+/** Reads `offsets` for each writer among them. */
+export type LoneWriters = (offsets: readonly number[]) => Iterable<LoneWriter>;
 
 interface Additions extends Pick<SideEdits, "added" | "shifted"> {
   readonly possible: readonly Reading[];
@@ -103,7 +103,7 @@ function joinIn(text: MergedText, stretch: Stretch, writers?: LoneWriters): Join
 /** Leaves out what each writer has only added. The edits of other users must not make that a part of a replacement. */
 function restorableJoinOf(text: MergedText, stretch: Stretch, writers: LoneWriters): Join {
   const offsets = text.around(stretch);
-  const all = [...writers(offsets, stretch.offsets)].map((writer) => ({
+  const all = [...writers(offsets)].map((writer) => ({
     ...writer,
     ...additionsIn(writer.runs, offsets),
   }));
@@ -115,11 +115,13 @@ function restorableJoinOf(text: MergedText, stretch: Stretch, writers: LoneWrite
   const join = withShifted(text, joinOf(text, stretch, disputed), shifted);
   const removed = new Set(join.merged.offsets);
   const sides = join.sides.map((side) => new Set(side.offsets));
+  const isLacked = (offset: number): boolean => sides.some((side) => !side.has(offset));
   const isAtRisk = (word: readonly number[]): boolean =>
-    word.some((offset) => removed.has(offset)) && word.some((offset) => sides.some((side) => !side.has(offset)));
+    word.some((offset) => removed.has(offset)) && word.some(isLacked);
   const doubts = all.flatMap(({ runs, sharesUpdate, possible }): Doubt[] => {
-    const word = possible.find((one) => isAtRisk(one.offsets));
-    if (word !== undefined) return [{ offset: word.offsets.find((offset) => !text.shows(BASE, offset))! }];
+    const word = possible.find((one) => isAtRisk(one.offsets))?.offsets;
+    if (word !== undefined)
+      return [{ offset: word.find((offset) => !text.shows(BASE, offset)) ?? word.find(isLacked)! }];
     const offset = offsets.find((one, at) => runs[at]!.views === INSERTED && isAtRisk([one]));
     if (offset === undefined || sharesUpdate === "no") return [];
     const unlessDeleted = offsets.filter((_, at) => runs[at]!.views === BASE);

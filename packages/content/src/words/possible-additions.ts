@@ -8,6 +8,9 @@ import { isNumber } from "./split-words.ts";
 import { BASE, between } from "./stretches.ts";
 import type { MergedText, Reading } from "./stretches.ts";
 
+/** The share of its characters that a corrected word keeps. Unrelated words share less, such as "Monday" and "today". */
+const CORRECTION_SHARE_MIN = 0.75;
+
 /** `edits` are those of one side in all stretches of the text. */
 export function possibleAdditions(text: MergedText, side: number, edits: readonly SideEdits[]): Reading[] {
   const replacements = edits.flatMap((own) => own.replacements);
@@ -33,9 +36,11 @@ function groupAdjacent(text: MergedText, replacements: readonly Replacement[]): 
 function surplusOf(text: MergedText, side: number, group: readonly Replacement[]): Reading[] {
   const old = group.flatMap((one) => one.old);
   const written = group.flatMap((one) => one.written);
-  const newLength = ({ offsets }: Reading): number => offsets.filter((offset) => !text.shows(BASE, offset)).length;
+  // A space that splits "10mg" adds no word. Any other word counts, even if a diff has made it from old characters.
+  const isSplitOff = (word: Reading): boolean =>
+    word.offsets.every((offset) => text.shows(BASE, offset)) && old.some((one) => one.text.endsWith(word.text));
   const lost = without(old, written);
-  const gained = without(written, old).filter((word) => newLength(word) > 0);
+  const gained = without(written, old).filter((word) => !isSplitOff(word));
   if (lost.length > 1 && group.length === 1) {
     const later = new Set(
       sentencesOf(text, side, written)
@@ -44,14 +49,21 @@ function surplusOf(text: MergedText, side: number, group: readonly Replacement[]
     );
     const kept = written.filter(likenessTo(old));
     const isFirstAlike = kept.filter((word) => later.has(word)).length < kept.length / 2;
-    return later.size === 0 || isFirstAlike ? gained.filter((word) => later.has(word)) : gained;
+    const added = gained.filter((word) => later.has(word));
+    const hasSurplus = gained.length - added.length > lost.length;
+    return (later.size === 0 || isFirstAlike) && !hasSurplus ? added : gained;
   }
   if (gained.length <= lost.length) return [];
   // A number replaces a number, also after a word such as "about".
   const number = lost.slice(0, 1).some(isBareNumber) ? gained.slice(0, 2).find(isBareNumber) : undefined;
-  const first = gained[0]!;
-  const isCorrected = newLength(first) <= first.text.length / 2 && !first.text.includes(lost[0]?.text ?? "");
+  const isCorrected = lost.length > 0 && isCorrectionOf(lost[0]!, gained[0]!);
   return gained.filter((word, at) => (number === undefined ? !isCorrected || at > 0 : word !== number));
+}
+
+function isCorrectionOf(old: Reading, fresh: Reading): boolean {
+  const inOld = new Set(old.offsets);
+  const kept = fresh.offsets.filter((offset) => inOld.has(offset)).length;
+  return kept >= CORRECTION_SHARE_MIN * Math.max(old.text.length, fresh.text.length) && !fresh.text.includes(old.text);
 }
 
 function isBareNumber({ text }: Reading): boolean {

@@ -110,7 +110,7 @@ it.each([
   ["It is very good.", "It is good.", "It is vary good."],
   [
     "Hi. We will recieve the goods. Bye.",
-    "Hi. Delivery is on Friday at noon. Bye.",
+    "Hi. Delivery is on Friday morning. Bye.",
     "Hi. We will receive the goods. Bye.",
   ],
   ["服用十五毫克", "服用二十五毫克", "服用十八毫克"],
@@ -169,6 +169,28 @@ it.each([
     expect(restoredTexts(merge(plain(page(old)), edits))).toEqual(texts);
     expect(restoredTexts(merge(plain(page(old)), edits.toReversed()))).toEqual(texts.toReversed());
   }
+});
+
+it.each([
+  ["until Monday", "from Sunday only", "until Tuesday"],
+  ["with water", "without milk please", "in water"],
+  ["mg daily until", "ml twice from mild", "mg daily before"],
+  ["daily until Monday", "twice from Friday today", "daily from Monday"],
+  ["until", "only before", "from"],
+  ["until Monday", "until today Tuesday never", "until Sunday"],
+  ["We will recieve the goods", "Delivery is on Friday at noon", "We will receive the goods"],
+])("[CNF382] [CNF740] if %s has become the longer %s, then %s cannot be restored", (old, longer, other) => {
+  const page = (words) => `Note: ${words} is set.`;
+  for (const rewrite of [(doc) => editText(textOf(doc), page(longer)), correct(old, longer)])
+    for (const edits of [
+      [rewrite, correct(old, other)],
+      [correct(old, other), rewrite],
+    ]) {
+      const { open } = merge(plain(page(old)), edits);
+      const user = `user ${1 - edits.indexOf(rewrite)}`;
+      const values = open().flatMap((side) => (side.users[0] === user ? [showWord(side, true).value] : []));
+      expect(values).toContain(null);
+    }
 });
 
 it("[CNF382] [CNF384] a write that spreads a word keeps its additions if it meets the join of two other sides", () => {
@@ -269,6 +291,33 @@ it.each(seeds(300))(
       expect(addedIn(text), `${JSON.stringify(users)} gives ${text}`).toEqual(addedIn(users.join()));
   },
 );
+
+it.each(seeds(200))("[CNF382] no restore removes a word that was added among rewritten words, seed %i", (seed) => {
+  const { below } = congruential(seed * 7919 + 1);
+  const pick = (list) => list[below(list.length)];
+  const choices = [
+    ["10", "15", "20", "100"],
+    ["mg", "ml", "kg", "drops"],
+    ["daily", "weekly", "dayly", "twice"],
+    ["until", "till", "before", "from"],
+    ["Monday", "Friday", "Sunday", "Tuesday"],
+  ];
+  const old = choices.map(([word]) => word);
+  const page = (words) => `Give ${words.join(" ")} now.`;
+  const count = 1 + below(3);
+  const start = below(old.length - count + 1);
+  const added = pick(["slowly", "only", "today", "mild", "dry", "unless"]);
+  const fresh = choices.slice(start, start + count).map((words) => pick(words.slice(1)));
+  const rewritten = page(old.toSpliced(start, count, ...fresh.toSpliced(below(count + 1), 0, added)));
+  const at = start + below(count);
+  const corrected = page(old.with(at, pick(choices[at].slice(1))));
+  const edits = [rewritten, corrected].map((text) =>
+    pick([correct(page(old), text), (doc) => editText(textOf(doc), text)]),
+  );
+  const restored = restoredTexts(merge(plain(page(old)), pick([edits, edits.toReversed()])));
+  for (const text of restored.filter((one) => one !== REFUSED))
+    expect(text.split(" "), `${rewritten} and ${corrected} give ${text}`).toContain(added);
+});
 
 it("[CNF383] a passage is restored whole if its editor has stored each key as a difference from the left", () => {
   const [old, fresh] = ["We will recieve the goods.", "Delivery is on Friday."];
