@@ -1,7 +1,7 @@
 /** Reads who wrote the fields of a record, and the value that a conflict has collided with. */
 import { ApiError, ask } from "./api.ts";
+import { readListed } from "./document-content.ts";
 import type { Content } from "./document-content.ts";
-import type { ListPage } from "./folders.ts";
 import type { Path } from "./values.ts";
 
 /** A value, or a run of text. */
@@ -29,8 +29,8 @@ export async function readAuthors(name: string, root: string, signal: AbortSigna
 /** Undefined if the record has changed since `content`, whose values may then have other authors. */
 export async function readRecordAuthors(content: Content, signal: AbortSignal): Promise<Authored[] | undefined> {
   const authors = await readAuthors(content.name, "data", signal);
-  const [now] = (await ask<ListPage>("documents", { query: { prefix: content.name, limit: 1 }, signal })).documents;
-  return now?.name === content.name && now.fingerprint === content.fingerprint ? authors : undefined;
+  const now = await readListed(content.name, signal);
+  return now?.state === "alive" && now.fingerprint === content.fingerprint ? authors : undefined;
 }
 
 /** Lists the users who wrote these parts. Empty if none is known. */

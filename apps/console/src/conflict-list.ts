@@ -96,8 +96,9 @@ export class ConflictList {
     const { id, name, kind, at } = conflict;
     const button = (action: string, label: string): HTMLElement =>
       element("button", { class: "button", "data-action": action }, label);
-    const actions = [button("dismiss", "Keep current")];
-    if (isRestorable(conflict)) actions.push(button("restore", "Restore edit"));
+    const isWriter = readAuthor() !== undefined;
+    const actions = isWriter ? [button("dismiss", "Keep current")] : [];
+    if (isRestorable(conflict)) actions.push(button("restore", isWriter ? "Restore edit" : "Compare"));
     const title = this.#hasNames ? element("a", { href: documentHref(name) }, printable(name)) : "Conflict";
     return element(
       "section",
@@ -109,7 +110,7 @@ export class ConflictList {
         "footer",
         { class: "actions" },
         element("p", { class: "hint" }, `${formatTime(at)} · `, element("code", { title: "The conflict's id" }, id)),
-        readAuthor() === undefined ? readOnlyHint() : element("div", { class: "actions" }, ...actions),
+        element("div", { class: "actions" }, ...(isWriter ? [] : [readOnlyHint()]), ...actions),
       ),
     );
   }

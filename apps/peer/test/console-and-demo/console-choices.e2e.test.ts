@@ -124,7 +124,7 @@ describe("a choice", () => {
     await expectMarks(page, "dialog").toEqual(["<bold>", "</bold>"]);
   });
 
-  test("[CON770] shows the formatting in which the sides of a conflict differ", async () => {
+  test("[CON770] shows the formatting in which the sides of a conflict differ, also to a reader", async () => {
     for (const [index, format] of ["italic", "bold"].entries()) {
       const doc = Object.assign(new Y.Doc(), { clientID: index + 1 });
       const paragraph = new Y.XmlElement("paragraph");
@@ -140,6 +140,10 @@ describe("a choice", () => {
       await page.keyboard.press("Escape");
       await page.waitForSelector("dialog", { state: "detached" });
     }
+    const reader = await openDocument(peer, "styled");
+    await reader.click("#reader-conflicts button:text-is('Compare')");
+    await expectMarks(reader, "dialog").toEqual(["bold", "bold", "italic", "italic"]);
+    expect(await reader.locator("dialog button").allInnerTexts()).toEqual(["Close"]);
   });
 
   test("[CON770] marks only the differing element of a joined array that is too long for the list", async () => {
