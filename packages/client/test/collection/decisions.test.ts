@@ -12,6 +12,7 @@ it.each([
   ["remembered", "peer", "row", "peer", "unavailable"],
   ["absent", "peer", "peer", "draft", "draft"],
   ["patched", "peer", "peer", "peer", "draft"],
+  ["covered", "peer", "peer", "peer", "row"],
   ["unknown", "peer", "peer", "peer", "unavailable"],
 ])("[COL31] for a name of the kind %s, a patch means %s online and %s offline", (known, ...expected) => {
   const plans = [planPatch, planDeletion].flatMap((plan) => [plan(known, false), plan(known, true)]);

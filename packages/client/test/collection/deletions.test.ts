@@ -3,7 +3,19 @@ import { expect, it, vi } from "vitest";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { outbox } from "../../src/outbox.ts";
-import { authorize, goOffline, intercept, loadPumps, openPumps, post, put, shown, stored } from "./collections.ts";
+import { Wire } from "../clients.ts";
+import {
+  authorize,
+  goOffline,
+  intercept,
+  keptValues,
+  loadPumps,
+  openPumps,
+  post,
+  put,
+  shown,
+  stored,
+} from "./collections.ts";
 
 useIndexedDb();
 
@@ -131,6 +143,24 @@ it("[COL372] a user who may not delete can give up a draft that is open as a doc
   await reconnect();
   await outbox(client).saved();
   expect([form.state.connection, peer.documents()]).toEqual(["deleted", []]);
+});
+
+it("[COL817] offline, a deletion ends the record that the device has fetched for an unsent patch", async () => {
+  const validate = { "pumps/": ({ after }) => (after?.data?.hours ? "Too many hours" : undefined) };
+  const peer = await startPeer({ authorize, validate, query: false });
+  await put(peer, NAME, PUMP);
+  const wire = await Wire.to(peer);
+  const { client, pumps } = await loadPumps([wire], { where: { note: "new" } });
+  await pumps.patch(NAME, { hours: 25 });
+  await expect(pumps.saved()).rejects.toMatchObject({ code: "invalid" });
+  wire.cut();
+  await until(() => pumps.state.connection === "offline");
+  await pumps.delete(NAME);
+  wire.mode = "up";
+  client.reconnect();
+  await pumps.saved();
+  expect(peer.documents()).toEqual([]);
+  await expect.poll(() => keptValues(peer)).toEqual([PUMP]);
 });
 
 it("[COL373] a draft that arrives after its deletion creates no record", async () => {

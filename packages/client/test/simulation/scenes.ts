@@ -493,6 +493,13 @@ export const SCENES = {
     "calm",
     ["patch", { list: "all" }],
   ],
+  "a record outside the selection gets a refused patch, and is deleted offline": [
+    ["officePatch", { status: "paid" }],
+    "open",
+    ["mistype", { status: "done" }],
+    "offline",
+    "delete",
+  ],
   "a note outside the selection is removed offline": [
     ["officePatch", { status: "paid" }],
     "open",

@@ -44,9 +44,10 @@ export function deletionCall(engine: Engine, caller: Caller, name: string): Call
   const drafts = [...patches.slice(0, 1).map(({ id }) => id), ...typed];
   const call = { ...newCall(engine, caller, name), drafts, isExposed: typed.length > 0 };
   const shown = withPatches({}, patches);
-  switch (planDeletion(knowledgeOf(engine, caller, name), caller.feed.reach === "offline")) {
+  const known = knowledgeOf(engine, caller, name);
+  switch (planDeletion(known, caller.feed.reach === "offline")) {
     case "row":
-      return { ...call, base: seenBase(engine, name) };
+      return { ...call, base: seenBase(engine, name, known) };
     case "draft":
       return { ...call, shown };
     case "peer":
@@ -64,7 +65,7 @@ function knowledgeOf(engine: Engine, caller: Caller, name: string): Knowledge {
   const isShown = (): boolean => caller.hasShown(name) || lists.showsUnconfirmed(name);
   const isAnswered = !caller.expectsAnswerFor(name);
   if (isBound) return "record";
-  if (base && calls.length) return isShown() ? "record" : "patched";
+  if (base && calls.length) return isShown() ? "record" : "covered";
   if (base) {
     const isCurrent = isAnswered && (feeds.vouchesFor(name, feed) || (feed.reach === "offline" && rows.isListed(name)));
     return isCurrent || isShown() ? "record" : "remembered";
@@ -95,10 +96,10 @@ function newCall({ queue, environment }: Engine, { feed }: Caller, name: string)
   };
 }
 
-/** A deletion keeps as a conflict whatever its base lacks. So that must lack a value which an unsent patch has covered. */
-function seenBase({ queue }: Engine, name: string): Base {
+/** A deletion keeps as a conflict whatever its base lacks. So that must lack what an unsent patch has covered. */
+function seenBase({ queue }: Engine, name: string, known: Knowledge): Base {
   const { value, base, saved } = queue.viewOf(name);
   const patches = livePatches(queue.of(name));
-  if (isSameJson(beforePatches(value!, patches), saved)) return base!;
+  if (known === "record" && isSameJson(beforePatches(value!, patches), saved)) return base!;
   return patches[0]?.base ?? { ...base!, state: EMPTY_UPDATE };
 }
