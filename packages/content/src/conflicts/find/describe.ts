@@ -9,6 +9,7 @@ import { findItem, itemsOf, parentOf, typeIn } from "../../model/items.ts";
 import type { IdRange, SharedType } from "../../model/items.ts";
 import { canonicalJson, isObject } from "../../model/nodes.ts";
 import { assemble } from "../model/assemble.ts";
+import type { HiddenContent, Tree } from "../model/assemble.ts";
 import { CLUE_CHARACTERS, cluesFor, textAround } from "../model/clues.ts";
 import { lostChanges } from "../model/field-changes.ts";
 import { shapeOf, withFormat } from "../model/finding.ts";
@@ -21,7 +22,7 @@ import type { ElementsById } from "../model/locate.ts";
 import { jsonOf, valueOf } from "../model/render.ts";
 import type { Replay } from "./replay.ts";
 import { revertFragments } from "./split-reverts.ts";
-import { contentsOf } from "../model/trees.ts";
+import { contentsOf, formatChangesIn, treesOf } from "../model/trees.ts";
 
 export interface Subject {
   /** A document that has not collected its garbage. */
@@ -110,7 +111,7 @@ class Describer {
       const users = [...new Set(pieces.flatMap(({ id }) => replay?.arrivals.userOf(Y.createID(...id)) ?? []))];
       const finding = { place: this.#placeOf(top), pieces, users, atMs };
       const [conflict] = assemble([finding], idSetOf([]));
-      if (conflict === undefined || this.#isEqualToWinner(top, valueOf(conflict))) return [];
+      if (conflict === undefined || this.#isEqualToWinner(top, conflict)) return [];
       const changes =
         top.content instanceof Y.ContentAny
           ? lostChanges([this.#baseOf(top)?.value], top.content.arr.at(-1), this.#winningValue(top))
@@ -234,10 +235,14 @@ class Describer {
     return winner.content.getContent().at(-1) ?? null;
   }
 
-  /** A shared map also counts as equal if the winner has all of its fields. */
-  #isEqualToWinner(entry: Y.Item, value: unknown): boolean {
+  /** A shared map also counts as equal if the winner has all of its fields. Formatted text needs the same formats. */
+  #isEqualToWinner(entry: Y.Item, hidden: HiddenContent): boolean {
     const stored = this.#winningValue(entry);
     if (stored === undefined) return false;
+    const formatsOf = (trees: readonly Tree[]): string => [...formatChangesIn(trees)].sort().join();
+    const formats = formatsOf(hidden.runs.flatMap(({ trees }) => trees));
+    if (formats !== "" && formats !== formatsOf(treesOf([winnerOf(entry)]))) return false;
+    const value = valueOf(hidden);
     const whole = jsonOf(stored instanceof Y.AbstractType ? stored.toJSON() : stored);
     return typeIn(entry) instanceof Y.Map && isObject(whole) && isObject(value)
       ? Object.entries(value).every(

@@ -4,6 +4,7 @@ import type { Formats } from "../../model/units.ts";
 import type { IdSet } from "../../model/id-sets.ts";
 import { itemsOf, sortedEntries, typeIn } from "../../model/items.ts";
 import type { SharedType } from "../../model/items.ts";
+import { canonicalJson } from "../../model/nodes.ts";
 import type { Tree } from "./assemble.ts";
 import { idsOf, shapeOf, withFormat } from "./finding.ts";
 import type { Content, Id } from "./finding.ts";
@@ -17,6 +18,22 @@ export function idsIn(trees: readonly Tree[]): IdSet {
   for (const { entries, children } of all)
     for (const inner of [...entries.map(([, one]) => one), ...children]) all.push(inner);
   return idsOf(all);
+}
+
+/** Names each place at which the formats of a text change, with the new ones. It does not matter where items end. */
+export function* formatChangesIn(trees: readonly Tree[], path = ""): Generator<string> {
+  let offset = 0;
+  let previous = "{}";
+  for (const { content, entries, children } of trees) {
+    const place = `${path}/${offset}`;
+    const formats = canonicalJson("formats" in content ? content.formats : {});
+    if (formats !== previous) yield `${place} ${formats}`;
+    for (const [key, entry] of entries) yield* formatChangesIn([entry], `${place}/${key}`);
+    yield* formatChangesIn(children, place);
+    previous = formats;
+    offset += "text" in content ? content.text.length : 1;
+  }
+  if (previous !== "{}") yield `${path}/${offset} {}`;
 }
 
 export function leaf(id: Id, content: Content): Tree {

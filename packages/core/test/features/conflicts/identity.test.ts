@@ -165,6 +165,23 @@ describe("an entry of YKeyValue", () => {
   });
 });
 
+it.each([
+  [{ bold: true }, { italic: true }, 1],
+  [{ bold: true }, {}, 1],
+  [{ bold: true }, { bold: true }, 0],
+  [{}, { italic: true }, 0],
+])("[CNF1] an equal text with the formats %j loses against %j in %i conflicts", async (lost, winning, count) => {
+  const setTitle = (attributes, parts) => (list) => {
+    const title = list.get(0).set("title", new Y.Text());
+    title.applyDelta([{ insert: "The " }, ...parts.map((insert) => ({ insert, attributes }))]);
+  };
+  const peer = await meet([mapOf({})], [setTitle(lost, ["ro", "of"]), setTitle(winning, ["roof"])]);
+  expect(await peer.conflicts()).toHaveLength(count);
+  await restoreAll(peer);
+  const [title] = (await offlineUser(peer)).doc.getMap("data").get("list").get(0).values();
+  expect(title.toDelta().at(-1).attributes).toEqual(count === 1 ? lost : winning);
+});
+
 it("[CNF16] an object is not listed if each changed field is ignored or equals the winner's", async () => {
   const align = (nonce) => (list) => list.get(0).set("el", { x: 100, nonce });
   const peer = await meet([mapOf({ el: { x: 0, nonce: 0 } })], [align(1), align(2)], { ignoreConflicts: ["nonce"] });
