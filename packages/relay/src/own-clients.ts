@@ -2,8 +2,9 @@
  * The message with which Yarrow's client declares the Yjs client ids under which the tabs of its offline copy have
  * written. Every page has a new id, so awareness cannot tell whose edits arrive after a reload.
  *
- * The ids only name the user of new insertions. They are not the session's own id: a tab has not seen live what another
- * page wrote, so conflicts and rules must treat that content like any other that the tab passes on.
+ * The ids name the user of new insertions, and the creator of a new document. They are not the session's own id: a tab
+ * has not seen live what another page wrote, so conflicts and rules must treat that content like any other that the tab
+ * passes on.
  */
 import { YarrowError } from "@yarrow/protocol";
 import { FrameReader } from "./frame-reader.ts";

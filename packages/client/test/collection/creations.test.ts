@@ -141,3 +141,51 @@ it("[LIN10] another record that such a document has only met at the shop does no
   expect(await office.files("pumps/2")).toEqual([]);
   expect(await stored(office, "pumps/2")).toEqual({ note: "new" });
 });
+
+/** Ann has typed a new record offline. The function opens her copy in a new page, which has yet to reach its peer. */
+async function typeBeforeReload() {
+  const [office, shop] = await startLine(2, { authorize, query: false });
+  await settle(office, shop);
+  await shop.pauseLinks(true);
+  const offline = crypto.randomUUID();
+  const openPage = async (peer) => {
+    const wire = await Wire.to(peer);
+    wire.cut();
+    const client = startClient({ peers: [wire.url], token: "ann", offline });
+    const document = client.open(NAME);
+    await until(() => document.state.storage === "ready");
+    const connect = async () => {
+      wire.mode = "up";
+      await expect.poll(() => stored(peer, NAME)).toEqual({ note: "new" });
+      client.close();
+    };
+    return { client, document, connect };
+  };
+  const first = await openPage(office);
+  first.document.doc.getMap("data").set("note", "new");
+  first.client.close();
+  const reconnect = () => shop.pauseLinks(false).then(() => settle(office, shop));
+  return { office, shop, openPage, reconnect };
+}
+
+it("[LIN801] a record that later pages bring to two sites follows a rename at one", async () => {
+  const { office, shop, openPage, reconnect } = await typeBeforeReload();
+  for (const page of [await openPage(office), await openPage(shop)]) await page.connect();
+  await put(shop, NAME, { hours: 1 });
+  const photo = await shop.addFile(NAME, Buffer.from("photo"), { filename: "photo.jpg" });
+  await office.rename(NAME, "pumps/2");
+  await reconnect();
+  expect(await office.files("pumps/2")).toMatchObject([{ id: photo.id }]);
+  expect(await stored(office, "pumps/2")).toEqual({ note: "new", hours: 1 });
+});
+
+it("[LIN801] [LIN10] such a record does not follow the rename of another one", async () => {
+  const { office, shop, openPage, reconnect } = await typeBeforeReload();
+  await (await openPage(shop)).connect();
+  await shop.addFile(NAME, Buffer.from("photo"), { filename: "photo.jpg" });
+  await put(office, NAME, { owner: "bob" });
+  await office.rename(NAME, "pumps/2");
+  await reconnect();
+  expect(await office.files("pumps/2")).toEqual([]);
+  expect(await stored(office, "pumps/2")).toEqual({ owner: "bob" });
+});

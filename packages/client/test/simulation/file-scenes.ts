@@ -1,5 +1,21 @@
 /** Scenes in which a photo must find the record that names it. They have the form of those in `scenes.ts`. */
+
+/** No tab has a list of this name, or an outbox, unless a step opens one. */
+const UNLISTED = { name: "jobs/b/1", list: "team", hasOutbox: false };
+
 export const FILE_SCENES = {
+  "a document brings its record to two sites, of which one renames it": [
+    "split",
+    "offline",
+    ["typeUnseen", UNLISTED],
+    ["reload", UNLISTED],
+    ["openDocument", UNLISTED],
+    ["openDocument", { ...UNLISTED, site: 1, slot: 1 }],
+    "online",
+    ["open", { list: "all", slot: 1 }],
+    ["photograph", { ...UNLISTED, list: "all", slot: 1 }],
+    ["rename", UNLISTED],
+  ],
   "a photo of a new record misses the site to which its open document brings it": [
     "split",
     ["open", { list: "all" }],
@@ -62,7 +78,7 @@ export const FILE_SCENES = {
     "open",
     ["officePatch", { status: "done" }],
     "pickPhoto",
-    ["savePhoto", { pauseMs: 20 }],
+    ["savePhoto", { pauseMs: 0 }],
     "officeDelete",
   ],
   "a photo is picked for a record whose deletion was refused": [

@@ -5,7 +5,6 @@
 
 const KNOWN_FAULTS = {
   "A restore that removes the only copy of a conflict": { kind: "lost", isMet: hasRivalThatWasGivenBack },
-  "A file of a record that only its open document has created at two sites": { kind: "photo", isMet: hasTwoOrigins },
 };
 
 /** A violation has its `kind` and `name`, and the `word` that shows it. */
@@ -36,10 +35,4 @@ function rivalsOf(ledger, word, change, until): string[] {
     (one) => one !== change && one.name === name && one.patch?.note && one.at <= until,
   );
   return others.filter((one) => !one.seen.has(word) && !seen.has(one.patch.note)).map((one) => one.patch.note);
-}
-
-function hasTwoOrigins(ledger, { name, change }): boolean {
-  const rename = ledger.renames.findLast((one) => one.name === change.name && one.target === name);
-  const creations = ledger.sessionCreations.filter(({ word }) => rename?.words.includes(word));
-  return new Set(creations.map(({ site }) => site)).size === 2;
 }

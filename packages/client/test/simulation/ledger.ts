@@ -18,8 +18,6 @@ export class Ledger {
   readonly erasures = [];
   readonly renames = [];
   readonly restoreTimes = [];
-  /** The sessions that have brought content to a site which had no document of that name. */
-  readonly sessionCreations = [];
   /** The words that sessions have sent to a site, each with its time. */
   readonly sessionWrites = [];
   /** The photos that were added before their patch. */
@@ -107,11 +105,10 @@ export class Ledger {
     this.#arrivals.push({ words, name, incarnation, isRename });
   }
 
-  arrivedInSession(word, site, incarnation): void {
+  arrivedInSession(word, incarnation): void {
     const { name } = this.changeOf(word);
     this.arrived([word], name, incarnation);
     this.sessionWrites.push({ word, at: now() });
-    if (incarnation % 2 === 0) this.sessionCreations.push({ word, site });
   }
 
   judged(tab, { name, incarnation, base, update, delete: isDeletion }, outcome): void {

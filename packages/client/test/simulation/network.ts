@@ -156,7 +156,7 @@ class Call {
     for (const word of this.#sessionWords) {
       const { name } = ledger.changeOf(word);
       this.#tab.log(`sends ${word} of ${name} in a session at site ${this.#site}`);
-      ledger.arrivedInSession(word, this.#site, sites.incarnation(this.#site, name));
+      ledger.arrivedInSession(word, sites.incarnation(this.#site, name));
     }
     const response = await peer.fetch(new Request(this.#url, this.#init));
     const bytes = await response.bytes();

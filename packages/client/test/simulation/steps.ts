@@ -129,7 +129,7 @@ const OFFICE_STEPS = {
     if (!(await atOffice(world, site, `renames ${name} to ${target}`, (peer) => peer.rename(name, target)))) return;
     const words = wordsOf(await sites.contents(site), target);
     ledger.arrived(words, target, incarnation, true);
-    ledger.renames.push({ name, source, target, words });
+    ledger.renames.push({ name, source, target });
     world.renameTargets.add(target);
     for (const word of words) world.renamedWords.add(word);
   },
