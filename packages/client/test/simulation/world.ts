@@ -190,6 +190,9 @@ class World {
     }
     await this.#discard((tab) => tab.outbox.state.items);
     await pass(this.#quietMs);
+    // A list is `connecting` for one request when it returns to its preferred peer.
+    const lists = this.tabs.flatMap((tab) => [...tab.lists.values()]);
+    if (lists.some(({ state }) => state.connection === "connecting" && !state.error)) await pass(this.#quietMs);
     await checks.checkLists(this);
     await this.#allowReturns();
     if (this.ledger.erasures.length === 0 || this.violation) return;
