@@ -1,13 +1,14 @@
 /** Records that only the device still has, or that its peer cannot read for a while. */
 import { RECORD_INLINE_BYTES_MAX } from "@yarrow/client/wire";
 import { expect, it, onTestFinished, vi } from "vitest";
+import * as Y from "yjs";
 import { performance } from "@yarrow/core/src/base/time/performance.ts";
 import { WorkerPool } from "@yarrow/core/src/engine/worker-pool.ts";
 import { SKIPPED_RETRY_MS } from "@yarrow/core/src/features/collections/unreadable-records.ts";
 import { cut, heal, split } from "@yarrow/core/test/features/conflicts/outage.ts";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 import { settle, startPeer, until } from "@yarrow/core/test/peers.ts";
-import { authorize, intercept, keptValues, loadPumps, post, put, shown, stored } from "./collections.ts";
+import { authorize, base64, intercept, keptValues, loadPumps, post, put, shown, stored } from "./collections.ts";
 
 useIndexedDb();
 
@@ -60,6 +61,22 @@ it.each([
   const { office, moveToOffice } = await visitShop(report);
   await end(office);
   expect(await moveToOffice()).toEqual({ records: {}, writes: 0 });
+});
+
+it("[COL818] a row with content of an ended record is kept as a conflict, and is not asked for again", async () => {
+  const peer = await startPeer({ authorize, query: false });
+  const ended = new Y.Doc();
+  ended.getMap("data").set("hours", 1);
+  await peer.importUpdate(NAME, Y.encodeStateAsUpdate(ended));
+  await peer.delete(NAME);
+  await put(peer, NAME, { hours: 2 });
+  ended.getMap("data").set("report", "done");
+  const writes = [{ name: NAME, incarnation: 3, base: base64(Y.encodeStateAsUpdate(ended)) }];
+  const { results } = await (await post(peer, "/documents?prefix=pumps/", { writes })).json();
+  expect(results).toMatchObject([{ outcome: "deleted", kept: true }]);
+  expect(await stored(peer, NAME)).toEqual({ hours: 2 });
+  await settle(peer);
+  expect(await keptValues(peer)).toEqual([REPORTED]);
 });
 
 it("[COL413] a user who may only read still learns of the rename", async () => {

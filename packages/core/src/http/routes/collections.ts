@@ -145,7 +145,12 @@ export const collectionRoutes = {
     body: { ...pushBody, takesParts: true },
     result: z.object({
       results: list(
-        z.object({ outcome: z.enum(WRITE_OUTCOMES), message: z.string().optional(), erased: z.boolean().optional() }),
+        z.object({
+          outcome: z.enum(WRITE_OUTCOMES),
+          message: z.string().optional(),
+          erased: z.boolean().optional(),
+          kept: z.boolean().optional(),
+        }),
       ),
       records: list(record),
       cluster,
