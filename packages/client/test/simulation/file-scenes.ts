@@ -4,6 +4,17 @@
 const UNLISTED = { name: "jobs/b/1", list: "team", hasOutbox: false };
 
 export const FILE_SCENES = {
+  "two tabs type into a new document, and bring it to two sites, of which one renames it": [
+    "split",
+    "offline",
+    ["typeUnseen", UNLISTED],
+    ["typeUnseen", { ...UNLISTED, site: 1, slot: 1 }],
+    ["online", { pauseMs: 20_000 }],
+    ["reload", UNLISTED],
+    ["open", { list: "all", slot: 1 }],
+    ["photograph", { ...UNLISTED, list: "all", slot: 1 }],
+    ["rename", UNLISTED],
+  ],
   "a document brings its record to two sites, of which one renames it": [
     "split",
     "offline",
