@@ -116,9 +116,10 @@ export class Ledger {
     const passedOn = update || isDeletion ? [] : wordsInBase64(base);
     const content = { structs, passedOn, words: wordsInBase64(update), base: wordsInBase64(base) };
     this.writes.push({ tab, name, incarnation, outcome, isDeletion, at: now(), ...content });
-    // A deletion that a peer refuses is not tried again.
+    // A deletion that a peer refuses is not tried again. Its base identifies it if an earlier one was never sent.
+    const wasSent = ({ isSent, shown }) => isSent || shown.some((word) => content.base.includes(word));
     if (isDeletion && ["denied", "invalid"].includes(outcome))
-      for (const change of this.#of(tab.device, name)) if (!change.patch && change.isSent) change.mayBeUndone = true;
+      for (const change of this.#of(tab.device, name)) if (!change.patch && wasSent(change)) change.mayBeUndone = true;
     // The request that fetches a record for a waiting deletion needs the right to write too.
     if (!isDeletion && !update && !passedOn.length && outcome === "denied")
       for (const change of this.#of(tab.device, name)) if (!change.patch && !change.isSent) change.mayBeUndone = true;

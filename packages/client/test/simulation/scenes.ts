@@ -639,6 +639,13 @@ export const SCENES = {
     "patch",
     "online",
   ],
+  "a record is patched after a blind deletion and a second one were both refused": [
+    "officePatch",
+    "demote",
+    "delete",
+    "delete",
+    "patch",
+  ],
 };
 
 export function sceneOf(title, seed) {
