@@ -64,7 +64,7 @@ async function startDevice(backend) {
     peer,
     wire,
     store,
-    tab: (storage = backend) => startClient({ peers: [wire.url], token: "ann", offline, storage }),
+    tab: (storage = backend, line = wire) => startClient({ peers: [line.url], token: "ann", offline, storage }),
     setMember: (is) => ((isMember = is), peer.recheck("ann")),
     /** Those in any key or value of the user's databases. */
     async secrets() {
@@ -285,6 +285,23 @@ it("[WEB145] a mark closes nothing in a later client, even if the clock was set 
   await forget(tab(), TEAM);
   clock.mockRestore();
   expect(namesIn((await openAll(tab())).list)).toHaveLength(3);
+});
+
+it("[WEB143] a copy leaves although two tabs have had parts of it from different peers", async () => {
+  const { peer, wire, tab, secrets } = await startDevice(indexedDb());
+  const other = await startPeer({ authorize: () => ({ user: "ann", access: "manage" }), peers: [peer.url] });
+  expect(await stored(other, `${TEAM}a`)).toMatchObject({ open: true });
+  const otherWire = await Wire.to(other);
+  const first = await connected(tab().open(`${TEAM}a`));
+  const second = await connected(tab(undefined, otherWire).open(`${TEAM}a`));
+  await other.pauseLinks(true);
+  await put(peer, `${TEAM}a`, { here: 1 });
+  await put(other, `${TEAM}a`, { there: 1 });
+  await until(() => first.doc.getMap("data").has("here") && second.doc.getMap("data").has("there"));
+  wire.cut();
+  otherWire.cut();
+  expect(await forget(tab(), TEAM)).toEqual({ unsent: [] });
+  expect(await secrets()).toEqual([]);
 });
 
 it("[WEB144] without a store, a refusal removes nothing, and refused changes outlive their list", async () => {
