@@ -44,6 +44,11 @@ export class FaultyStorage {
     return !this.isBusy && ![...this.#connections].some(({ isSilent, hangs }) => isSilent || hangs);
   }
 
+  /** Whether the page has a working connection to the database whose name ends in this. */
+  hasOpen(suffix): boolean {
+    return [...this.#connections].some(({ name, isSilent }) => name.endsWith(suffix) && !isSilent);
+  }
+
   strike(fault, passing, count): void {
     this.wasStruck = true;
     this.#plan = [...Array(passing), ...Array(count).fill(fault)];
@@ -64,6 +69,7 @@ export class FaultyStorage {
 
   async #open(real, name, schema, lost, ...rest) {
     const connection = {
+      name,
       lose: () => this.#connections.delete(connection) && this.#page.status !== "killed" && lost(),
     };
     await this.#call({}, async (check) => {

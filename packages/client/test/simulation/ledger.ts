@@ -191,7 +191,8 @@ export class Ledger {
   /** A discard or a logout gives up only what no peer has saved. A discard keeps what was typed in a document. */
   giveUp(device, name?: string): void {
     for (const change of this.#of(device, name)) change.mayBeUndone = true;
-    for (const word of this.#unsaved(device, name)) if (!name || !this.changeOf(word).isTyped) this.#excused.add(word);
+    for (const word of [...this.#unsaved(device, name), ...this.#orphaned(device, name)])
+      if (!name || !this.changeOf(word).isTyped) this.#excused.add(word);
   }
 
   /** The marks of the tab's patches that a discard must end, because they have not left it or break the rule. */
@@ -253,6 +254,18 @@ export class Ledger {
 
   #unsaved(device, name): Set<string> {
     return new Set(this.#of(device, name).flatMap(({ words }) => words)).difference(this.#saved());
+  }
+
+  /** A peer answers `saved` to a write that it drops because of an erasure. The outbox then keeps the patched fields. */
+  #orphaned(device, name): string[] {
+    const isErased = (write) =>
+      this.erasures.some((one) => !one.isLost && one.name === write.name && one.incarnation > write.incarnation);
+    const saved = this.writes.filter(({ outcome }) => outcome === "saved");
+    const words = this.#of(device, name).flatMap((change) => change.words);
+    return words.filter((word) => {
+      const last = saved.findLast((write) => write.words.includes(word));
+      return last && isErased(last);
+    });
   }
 
   #saved(): Set<string> {

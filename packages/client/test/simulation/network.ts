@@ -129,7 +129,7 @@ class Call {
     if (this.#isSession) return this.#askInSession(peer);
     for (const { name, base, update } of this.#writes)
       ledger.arrived([...wordsInBase64(base), ...wordsInBase64(update)], name, sites.incarnation(this.#site, name));
-    const [, album, photo] = /\/files\/(.+)\?file=(\w+)/.exec(decodeURIComponent(this.#url)) ?? [];
+    const [, album, photo] = /\/(?:files|uploads)\/(.+)\?file=(\w+)/.exec(decodeURIComponent(this.#url)) ?? [];
     if (photo) ledger.arrived([photo], album, sites.incarnation(this.#site, album));
     const response = await peer.fetch(new Request(this.#url, this.#init));
     const text = await response.text().catch(() => undefined);

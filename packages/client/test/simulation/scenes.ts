@@ -646,6 +646,15 @@ export const SCENES = {
     "delete",
     "patch",
   ],
+  "a patch of an erased record that no list showed is discarded": [
+    ["patch", { status: "done" }],
+    "offline",
+    "erase",
+    "patch",
+    "online",
+    "calm",
+    "discard",
+  ],
 };
 
 export function sceneOf(title, seed) {

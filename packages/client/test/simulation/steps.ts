@@ -361,7 +361,8 @@ function write(world, step, patch) {
   // No list shows a refused draft that only its document has.
   if (tab.isRefusedDraft(name)) change.draft = inDocument;
   change.isMistyped = patch?.hours > HOURS_MAX;
-  change.awaitsStore = () => change.promise === "none" && list.state.storage === "loading";
+  change.awaitsStore = () =>
+    change.promise === "none" && (list.state.storage === "loading" || !tab.storage.hasOpen("calls"));
   tab.log(`${describe(name, patch)} in "${keyFor(tab, step)}" (${connection}), and sees [${shown.join("")}]`);
   const settle = (promise) => {
     if (!tab.isRunning) return;
