@@ -94,8 +94,9 @@ export class ConflictList {
 
   #draw(conflict: Conflict): HTMLElement {
     const { id, name, kind, at } = conflict;
+    // Without its key, a redraw could turn the button that has the focus into the other one.
     const button = (action: string, label: string): HTMLElement =>
-      element("button", { class: "button", "data-action": action }, label);
+      element("button", { class: "button", "data-action": action, "data-key": action }, label);
     const isWriter = readAuthor() !== undefined;
     const actions = isWriter ? [button("dismiss", "Keep current")] : [];
     if (isRestorable(conflict)) actions.push(button("restore", isWriter ? "Restore edit" : "Compare"));

@@ -270,6 +270,16 @@ describe("the keyboard's focus", () => {
     await expectFocus(page).toBe("zz/n");
   });
 
+  test("[CON773] stays on a conflict's button when the user gets the right to write", async () => {
+    await collide("vase", { price: 5 }, { price: 6 });
+    const page = await openDocument(peer, "vase");
+    await page.focus('#reader [data-action="restore"]');
+    await expectFocus(page).toBe("Compare");
+    await page.goto((await api("POST", "console-url/write?principal=ann")).url);
+    await expectText(page, '#reader [data-action="dismiss"]', "Keep current");
+    await expectFocus(page).toBe("Restore edit");
+  });
+
   test("[CON773] stays among the document's buttons after a deletion", async () => {
     await patch("pen", { price: 1 });
     const page = await edit("pen");
