@@ -46,7 +46,7 @@ export class FaultyStorage {
 
   /** Whether the page has a working connection to the database whose name ends in this. */
   hasOpen(suffix): boolean {
-    return [...this.#connections].some(({ name, isSilent }) => name.endsWith(suffix) && !isSilent);
+    return [...this.#connections].some(({ name, isSilent, hangs }) => name.endsWith(suffix) && !isSilent && !hangs);
   }
 
   strike(fault, passing, count): void {
