@@ -655,6 +655,16 @@ export const SCENES = {
     "calm",
     "discard",
   ],
+  "a patch that its tab could not store gets behind a later one of another tab": [
+    ["officePatch", { status: "paid", hasNote: false }],
+    ["open", { slot: 1, ...WHOLE_LIST }],
+    ["strikeStorage", { fault: "full", passing: 0, calls: 1_000, pauseMs: 0 }],
+    "offline",
+    "patch",
+    ["patch", { slot: 1, ...WHOLE_LIST }],
+    ["healStorage", { pauseMs: 15_000 }],
+    "online",
+  ],
 };
 
 export function sceneOf(title, seed) {
