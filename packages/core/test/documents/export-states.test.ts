@@ -79,6 +79,8 @@ it("[MOV1] a repeated copy keeps later work on both sides, and reaches the targe
     if (name !== "edited") await deleting.delete(name);
     if (!name.startsWith("deleted")) await deleting.importUpdate(name, typed("3", 3));
   }
+  // The old cluster finds conflicts too, which the last copy would otherwise bring.
+  await settle(old);
   expect((await copy(old, fresh)).filter((outcome) => outcome === "superseded")).toHaveLength(2);
   await until(() => rootsEqual([fresh, follower]));
   expect(await Promise.all(names.map((name) => textOf(follower, name)))).toEqual([
