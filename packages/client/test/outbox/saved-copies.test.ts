@@ -2,6 +2,7 @@
 import { beforeEach, describe, expect, it, vi } from "vitest";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 import { until } from "@yarrow/core/test/peers.ts";
+import { sendStoredCopies } from "../../src/document/stored-copies.ts";
 import { UnsentDocuments } from "../../src/outbox/documents.ts";
 import { browserStorage } from "../../src/storage/indexed-db.ts";
 import { storedText, textOf } from "../clients.ts";
@@ -41,6 +42,8 @@ async function startBrowser({ isMarkStale = false } = {}) {
   await until(() => NAMES.every((name) => browserStorage.seemsSettled(first.offline + name)));
   const marksOfSaved = new Map(marks);
   const second = device.openPage(CURRENT, { isOnline: false }).client;
+  // Its start reads all copies. Unlike a browser, fake-indexeddb would let such a read outlive a deletion, and leave a mark.
+  await sendStoredCopies(second);
   await type(second, "z", "un");
   second.close();
   await until(() => !browserStorage.seemsSettled(second.offline + "z"));
