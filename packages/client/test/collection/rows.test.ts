@@ -95,7 +95,8 @@ describe("writing", () => {
       const { client, pumps } = await loadPumps([wire], { offline, where: DONE });
       const open = source === "the page" && collection(client, "pumps/", { where: OPEN });
       if (open) await until(() => open.state.loaded);
-      if (source === "another tab") await loadPumps([wire], { offline, where: OPEN });
+      // If that tab stayed, it could send the patch before the store has its base, and so list the replaced values.
+      if (source === "another tab") await visit(OPEN);
       wire.cut();
       await until(() => pumps.state.connection === "offline");
       await pumps.patch("pumps/1", { ...DONE, checks: { seal: null } });
