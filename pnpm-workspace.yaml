@@ -1,5 +1,5 @@
 # Node is a dependency (package `node`), so that every machine builds and tests with the same version.
-nodeVersion: 24.21.0
+nodeVersion: 26.15.1
 pmOnFail: ignore
 packages:
   - packages/*
@@ -35,27 +35,27 @@ publicHoistPattern:
   - publint
   - vitest
 catalog:
-  "@aws-sdk/credential-provider-ini": 3.974.2
-  "@aws-sdk/credential-provider-node": 3.973.2
+  "@aws-sdk/credential-provider-ini": 3.974.8
+  "@aws-sdk/credential-provider-node": 3.973.8
   "@exodus/bytes": 1.16.0
-  "@types/better-sqlite3": 7.6.13
+  "@types/better-sqlite3": 9.6.0
   "@types/ws": 8.18.2
   asn1js: 4.1.0
   aws4fetch: 1.0.20
-  better-sqlite3: 13.2.0
-  chrono-node: 2.10.3
+  better-sqlite3: 13.3.0
+  chrono-node: 2.10.4
   classic-level: 3.0.0
   commander: 15.1.0
   csv-parse: 7.0.3
   csv-stringify: 6.9.0
-  diff: 9.0.0
-  fast-check: 4.10.2
-  jose: 6.3.1
-  lib0: ^0.2.120
-  markdown-it: 15.0.3
+  diff: 10.0.1
+  fast-check: 5.0.1
+  jose: 6.3.3
+  lib0: ^0.2.121
+  markdown-it: 15.3.0
   pino: 10.4.0
   prom-client: 15.1.3
-  prosemirror-model: 1.25.13
+  prosemirror-model: 1.26.0
   proxy-addr: 2.0.8
   string-width: 9.0.0
   ws: 8.23.4
@@ -64,8 +64,24 @@ catalog:
   yaml: 2.9.1
   # A range, as for lib0 and y-protocols, so that an application and Yarrow share one copy. Tests cover the oldest version.
   yjs: ^13.6.9
-  zod: 4.6.7
+  zod: 4.7.4
 overrides:
   # The server's own ranges install two incompatible copies of Yjs. These versions work together.
   "@y/websocket-server>@y/protocols": 1.0.6-1
   "@y/websocket-server>yjs": ^13.6.9
+minimumReleaseAgeExclude:
+  - "@aws-sdk/core@3.982.7"
+  - "@aws-sdk/credential-provider-env@3.972.97"
+  - "@aws-sdk/credential-provider-http@3.973.7"
+  - "@aws-sdk/credential-provider-ini@3.974.8"
+  - "@aws-sdk/credential-provider-login@3.973.7"
+  - "@aws-sdk/credential-provider-node@3.973.8"
+  - "@aws-sdk/credential-provider-process@3.972.97"
+  - "@aws-sdk/credential-provider-sso@3.974.7"
+  - "@aws-sdk/credential-provider-web-identity@3.973.7"
+  - "@aws-sdk/nested-clients@3.998.15"
+  - "@aws-sdk/signature-v4-multi-region@3.996.58"
+  - "@aws-sdk/token-providers@3.1204.0"
+  - "@aws-sdk/types@3.975.5"
+  - "@aws-sdk/xml-builder@3.972.49"
+  - zod@4.7.4

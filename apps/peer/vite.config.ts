@@ -36,6 +36,8 @@ const OUTPUT: Rolldown.OutputOptions = {
 
 const COMMANDS: Rolldown.RolldownOptions = {
   input: ["src/main.ts", ...readdirSync(threads).map((name) => threads + name)],
+  // The packages' entry points re-export their modules, which keeps the bundler from joining some files.
+  checks: { ineffectiveChunkOptimization: false },
   output: OUTPUT,
 };
 
@@ -43,7 +45,7 @@ const DAEMON: Rolldown.RolldownOptions = {
   input: "src/daemon.ts",
   // This bundle never loads another command.
   external: (id, importer = "") => normalize(importer) === pathOf("src/commands/all.ts") && !id.endsWith("/serve.ts"),
-  checks: { ineffectiveDynamicImport: false },
+  checks: { ineffectiveDynamicImport: false, ineffectiveChunkOptimization: false },
   output: {
     ...OUTPUT,
     chunkFileNames: "daemon-[name].js",
@@ -55,7 +57,7 @@ export default defineConfig(({ mode }) => ({
   plugins: [requireHttp(), mode !== "daemon" && bundledLibraries()],
   build: {
     ssr: true,
-    target: "node22",
+    target: "node26",
     minify: false,
     reportCompressedSize: false,
     ...(mode === "daemon" ? { emptyOutDir: false, rolldownOptions: DAEMON } : { rolldownOptions: COMMANDS }),

@@ -61,7 +61,7 @@ it("[WEB201] bytes stay bytes, __proto__ is an ordinary key, and content that is
   expect(JSON.stringify(new StableJson().of(deep))).toMatch(/^\[+null]+$/);
 });
 
-it("[WEB201] the JSON equals toJSON() after any local and remote edits, and earlier results stay as they were", () => {
+it("[WEB201] the JSON equals toJSON() after any local and remote edits, and earlier results stay as they were", async () => {
   const contents = [() => new Y.Map(), () => new Y.Array(), () => new Y.Text(), (n) => ({ n: [n % 2] }), (n) => n];
   const edit = fc.record({
     site: fc.nat(1),
@@ -88,5 +88,5 @@ it("[WEB201] the JSON equals toJSON() after any local and remote edits, and earl
     });
     for (const [json, expected] of results) expect(json).toEqual(expected);
   });
-  fc.assert(property, { numRuns: 50 });
+  await fc.assert(property, { numRuns: 50 });
 });

@@ -41,7 +41,7 @@ const step = fc.record({
   kind: fc.constantFrom("next", "next", "next", "concurrent", "compacted"),
 });
 
-it("gives a patch the same bytes with and without a Y.Doc, after any history", () => {
+it("gives a patch the same bytes with and without a Y.Doc, after any history", async () => {
   let compared = 0;
   const equal = fc.property(fc.array(step, { minLength: 3, maxLength: 7 }), (steps) => {
     let parts = CREATED;
@@ -54,11 +54,11 @@ it("gives a patch the same bytes with and without a Y.Doc, after any history", (
       if (wanted.update) parts = [...parts, wanted.update];
     }
   });
-  fc.assert(equal, { numRuns: 200 });
+  await fc.assert(equal, { numRuns: 200 });
   expect(compared).toBeGreaterThan(200);
 });
 
-it("gives the same bytes after sites have patched apart, and merged in any order", () => {
+it("gives the same bytes after sites have patched apart, and merged in any order", async () => {
   let compared = 0;
   const site = fc.nat(2);
   const steps = fc.array(fc.record({ patch, at: site, from: fc.option(site, { freq: 2 }) }), { minLength: 8 });
@@ -72,7 +72,7 @@ it("gives the same bytes after sites have patched apart, and merged in any order
       sites[at] = wanted.update ? [...seen, wanted.update] : seen;
     }
   });
-  fc.assert(equal, { numRuns: 40 });
+  await fc.assert(equal, { numRuns: 40 });
   expect(compared).toBeGreaterThan(100);
 });
 

@@ -64,14 +64,14 @@ const { json } = fc.letrec((tie) => ({
 }));
 
 describe("the first patch of a record", () => {
-  it("has the same bytes with and without a Y.Doc", () => {
+  it("has the same bytes with and without a Y.Doc", async () => {
     const equal = fc.property(text, objectOf(json), (name, entries) => {
       const [source, target] = [`{${[...entries, '"serial":7'].join(",")}}`, { ...NEW, name }];
       const [found, wanted] = [direct(source, target), withDoc(source, target)];
       expect(Buffer.from(found.update).toString("hex")).toBe(Buffer.from(wanted.update).toString("hex"));
       expect({ ...found, update: undefined }).toEqual({ ...wanted, update: undefined });
     });
-    fc.assert(equal, { numRuns: 300 });
+    await fc.assert(equal, { numRuns: 300 });
   });
 
   it("has the same bytes at the limits", () => {

@@ -33,7 +33,7 @@ describe("a large plain-text write", () => {
     expect(() => write(doc, "b".repeat(1_000), { ...TEXT, base })).toThrow("typed in a long passage");
   });
 
-  it("is made of changes that give the new text, and divide no character", () => {
+  it("is made of changes that give the new text, and divide no character", async () => {
     const text = fc.array(fc.constantFrom("a", "bc", " ", "\n", ";", "😀", "😁", "𝒜", "字"), { maxLength: 40 });
     const property = fc.property(text, text, (old, wanted) => {
       const [before, after] = [old.join(""), wanted.join("")];
@@ -45,7 +45,7 @@ describe("a large plain-text write", () => {
       expect(parts.join("")).toBe(after);
       expect(parts.filter((part) => !part.isWellFormed())).toEqual([]);
     });
-    fc.assert(property);
+    await fc.assert(property);
   });
 });
 

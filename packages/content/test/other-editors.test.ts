@@ -85,7 +85,7 @@ describe("BlockNote", () => {
     expect(read(doc)).toBe("");
   });
 
-  it("[CNT1] [FMT1] opens random documents after they are rewritten into each other", LONG, () => {
+  it("[CNT1] [FMT1] opens random documents after they are rewritten into each other", LONG, async () => {
     const content = fc.constantFrom("", "a", "b c", "- d", "e\nf", [
       { type: "text", text: "g", styles: { bold: true } },
     ]);
@@ -113,7 +113,7 @@ describe("BlockNote", () => {
       blockNote.open(doc);
       expect(write(doc, markdown)).toBeUndefined();
     });
-    fc.assert(property, { numRuns: 50 });
+    await fc.assert(property, { numRuns: 50 });
   });
 
   it("is checked against the same rules as its default schema has", () => {

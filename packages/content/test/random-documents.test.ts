@@ -84,17 +84,17 @@ const normal = (content) =>
   );
 
 describe("random documents", () => {
-  it("[CNT1] are not edited when they are read and written back, even with the default schema", () => {
+  it("[CNT1] are not edited when they are read and written back, even with the default schema", async () => {
     const property = fc.property(blocks, (content) => {
       const doc = typed(...content);
       expect(write(doc, read(doc))).toBeUndefined();
       expect(write(doc, read(doc, "prosemirror"), { format: "prosemirror" })).toBeUndefined();
       expect(write(doc, shown(doc).toJSON(), { format: "prosemirror", schema: FULL })).toBeUndefined();
     });
-    fc.assert(property, RUNS);
+    await fc.assert(property, RUNS);
   });
 
-  it("become exactly the ProseMirror JSON that is written", () => {
+  it("become exactly the ProseMirror JSON that is written", async () => {
     const property = fc.property(related, ([old, wanted]) => {
       const doc = typed(...old);
       write(doc, node("doc", wanted), { format: "prosemirror", schema: FULL });
@@ -110,10 +110,10 @@ describe("random documents", () => {
       expect(characters(result)).toEqual(characters(expected));
       expect(result.nodeSize).toBe(expected.nodeSize);
     });
-    fc.assert(property, RUNS);
+    await fc.assert(property, RUNS);
   });
 
-  it("read as the Markdown that is written, and stay valid", () => {
+  it("read as the Markdown that is written, and stay valid", async () => {
     const property = fc.property(related, ([old, wanted]) => {
       const [doc, markdown] = [typed(...old), read(typed(...wanted))];
       // Hidden marks can conflict with new inline code, which the schema check would reject.
@@ -122,16 +122,17 @@ describe("random documents", () => {
       expect(write(typed(...(shown(doc).toJSON().content ?? [])), markdown, { schema: FULL })).toBeUndefined();
       if (markdown !== "") fullSchema.nodeFromJSON(shown(written(markdown, { schema: FULL })).toJSON()).check();
     });
-    fc.assert(property, RUNS);
+    await fc.assert(property, RUNS);
   });
 
-  it("rarely need to embed a block that Markdown has a syntax for", () => {
-    const sample = fc.sample(block, { numRuns: 300, seed: 1 }).filter(({ type }) => type !== "callout");
+  it("rarely need to embed a block that Markdown has a syntax for", async () => {
+    const blocks = await fc.sample(block, { numRuns: 300, seed: 1 });
+    const sample = blocks.filter(({ type }) => type !== "callout");
     const embedded = sample.map((one) => read(typed(one))).filter((markdown) => markdown.startsWith("```yarrow-node"));
     expect(embedded.length).toBeLessThan(sample.length / 50);
   });
 
-  it("become exactly the JSON that is written, with nested shared types", () => {
+  it("become exactly the JSON that is written, with nested shared types", async () => {
     const key = fc.constantFrom("a", "b", "c");
     const { value } = fc.letrec((tie) => ({
       value: fc.oneof(
@@ -157,6 +158,6 @@ describe("random documents", () => {
       write(doc, { x: wanted }, { format: "json" });
       expect(doc.getMap("data").toJSON()).toEqual({ x: wanted });
     });
-    fc.assert(property, RUNS);
+    await fc.assert(property, RUNS);
   });
 });

@@ -52,7 +52,7 @@ describe("syntax of other dialects", () => {
     expect(() => written(markdown)).toThrow(cause);
   });
 
-  it("never lets a user's text become HTML, a link or code in another renderer", () => {
+  it("never lets a user's text become HTML, a link or code in another renderer", async () => {
     const renderer = new MarkdownIt({ html: true });
     const pieces = String.raw`$ $$ \( \) \[ \] [[ ]] [ ] ( ) < > <b <i> x=1 \alpha ^ [!a] http://a : / a * _`.split(
       " ",
@@ -67,7 +67,7 @@ describe("syntax of other dialects", () => {
       expect(renderer.render(markdown)).not.toMatch(/<(?:a|b|i|img)\b|<code>/);
       expect(write(doc, markdown)).toBeUndefined();
     });
-    fc.assert(property, { numRuns: rounds(300) });
+    await fc.assert(property, { numRuns: rounds(300) });
   });
 });
 
@@ -122,7 +122,7 @@ describe("a lossy write", () => {
     expect(read(written(markdown, { schema: FULL })) === `${markdown}\n`).toBe(lines.length === 0);
   });
 
-  it("[FMT4] accepts any mix of constructs for every editor, and keeps every word", () => {
+  it("[FMT4] accepts any mix of constructs for every editor, and keeps every word", async () => {
     const inline = fc.constantFrom(
       "W",
       "[`W`](/a)",
@@ -150,7 +150,7 @@ describe("a lossy write", () => {
         expect(JSON.stringify(editor.open(doc)).match(/W/g)?.length).toBe(markdown.match(/W/g)?.length);
       },
     );
-    fc.assert(property, { numRuns: rounds(150) });
+    await fc.assert(property, { numRuns: rounds(150) });
   });
 
   it("[FMT91] is not needed for HTML, which is stored as text with a warning", () => {

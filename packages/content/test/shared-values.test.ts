@@ -102,7 +102,7 @@ describe.each(Object.entries(WRITERS))("a shared write at a %s", (_, patch) => {
     expect(Y.encodeStateAsUpdate(doc)).toEqual(before);
   });
 
-  it("[REC1] gives the result of a merge patch for any JSON", LONG, () => {
+  it("[REC1] gives the result of a merge patch for any JSON", LONG, async () => {
     const key = fc.constantFrom("a", "b", "id");
     const { object } = fc.letrec((tie) => ({
       object: fc.dictionary(key, tie("value"), { noNullPrototype: true }),
@@ -113,7 +113,7 @@ describe.each(Object.entries(WRITERS))("a shared write at a %s", (_, patch) => {
       for (const one of patches) patch(doc, one);
       expect(valueOf(doc)).toEqual(patches.reduce((value, one) => mergePatch(value, one), start));
     });
-    fc.assert(property, { numRuns: 60 });
+    await fc.assert(property, { numRuns: 60 });
   });
 
   it("[REC3] derives other ids for another name, incarnation or root", () => {

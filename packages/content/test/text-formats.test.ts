@@ -18,7 +18,7 @@ describe("a Delta", () => {
       .insert({ image: "a.png" })
       .insert("\n");
 
-  it("[FMT5] turns any content into any other, and makes no edit if it is equal", LONG, () => {
+  it("[FMT5] turns any content into any other, and makes no edit if it is equal", LONG, async () => {
     const insert = fc.constantFrom("a", "bc", "😀", "\n", { image: "d" }, { image: "e" }, { formula: "f" });
     const attributes = fc.constantFrom(undefined, { bold: true }, { link: "/g", bold: true }, { size: { px: 9 } });
     const delta = fc
@@ -36,7 +36,7 @@ describe("a Delta", () => {
       expect(new Delta(doc.getText("quill").toDelta()).diff(expected).ops).toEqual([]);
       expect(JSON.parse(read(doc, "delta"))).toEqual({ ops: expected.ops });
     });
-    fc.assert(property, { numRuns: 300 });
+    await fc.assert(property, { numRuns: 300 });
   });
 
   it.each([

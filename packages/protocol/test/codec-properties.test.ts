@@ -163,8 +163,8 @@ const anyMessage = fc.oneof(
   ...Object.entries(FIELDS).map(([type, fields]) => fc.record({ type: fc.constant(type), ...fields })),
 ) as fc.Arbitrary<Message>;
 
-it("every message survives encoding and decoding", () => {
-  fc.assert(
+it("every message survives encoding and decoding", async () => {
+  await fc.assert(
     fc.property(fc.array(anyMessage, { minLength: 1, maxLength: 5 }), (messages) => {
       expect(decodeFrame(encodeFrame(messages.map(encodeMessage)))).toEqual(messages);
     }),
@@ -172,8 +172,8 @@ it("every message survives encoding and decoding", () => {
   );
 });
 
-it("one message has one encoding", () => {
-  fc.assert(
+it("one message has one encoding", async () => {
+  await fc.assert(
     fc.property(anyMessage, (message) => {
       const bytes = encodeMessage(message);
       expect(encodeMessage(decodeMessage(bytes) as Message)).toEqual(bytes);
@@ -182,13 +182,13 @@ it("one message has one encoding", () => {
   );
 });
 
-it("corrupt bytes are rejected or decode to another message, and never crash the decoder", () => {
+it("corrupt bytes are rejected or decode to another message, and never crash the decoder", async () => {
   const spoiled = fc.tuple(anyMessage, fc.nat(), fc.integer({ min: 1, max: 255 })).map(([message, at, by]) => {
     const bytes = encodeMessage(message);
     bytes[at % bytes.length]! ^= by;
     return bytes;
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(spoiled, fc.uint8Array({ minLength: 1 })), (bytes) => {
       try {
         decodeFrame(encodeFrame([bytes]));

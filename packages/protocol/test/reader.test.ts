@@ -55,8 +55,8 @@ describe("lengths", () => {
   });
 });
 
-it("hex encoding round-trips", () => {
-  fc.assert(
+it("hex encoding round-trips", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array(), (bytes) => {
       expect(fromHex(toHex(bytes))).toEqual(bytes);
     }),

@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { run } from "@yarrow/testing/run";
 
-const TOOLS = ["jest@30.3.0", "ts-jest@29", "typescript@5.9.3", "@types/jest@30", "@types/node@24"];
+const TOOLS = ["jest@30.5.2", "ts-jest@29", "typescript@5.9.3", "@types/jest@30", "@types/node@26"];
 
 const USE = `
   const peer = await core.createPeer({ data: "./data-" + process.pid, listen: "127.0.0.1:0" });

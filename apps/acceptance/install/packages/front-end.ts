@@ -15,11 +15,11 @@ import { run } from "@yarrow/testing/run";
 
 const root = join(import.meta.dirname, "../../../..");
 const TOOLS = [
-  "vite@8.3.8",
-  "vue@3.5.48",
+  "vite@8.4.6",
+  "vue@3.5.49",
   "@vitejs/plugin-vue@6.1.2",
-  "svelte@5.63.0",
-  "@sveltejs/vite-plugin-svelte@7.4.0",
+  "svelte@5.66.0",
+  "@sveltejs/vite-plugin-svelte@7.5.0",
 ];
 const INSTALLED_BYTES_MAX = 2_000_000;
 

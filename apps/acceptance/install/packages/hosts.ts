@@ -8,7 +8,7 @@ import { createInterface } from "node:readline";
 import { freePort } from "@yarrow/testing/free-port";
 import { LIMIT_MS, run } from "@yarrow/testing/run";
 
-const TOOLS = ["next@16.5.2", "react@19", "react-dom@19", "@vercel/nft@1"];
+const TOOLS = ["next@16.5.3", "react@19", "react-dom@19", "@vercel/nft@1"];
 const SUCCESS = /the peer works/;
 
 const IMPORTS = `import { createPeer } from "@yarrow/core"; import { peerOptions, useAndClose } from "#workload";`;

@@ -23,7 +23,7 @@ export interface InstallMethod {
   readonly files?: Readonly<Record<string, string>>;
 }
 
-const yarn = ["npx", "-y", "--package=@yarnpkg/cli-dist@4.18.1", "--", "yarn"];
+const yarn = ["npx", "-y", "--package=@yarnpkg/cli-dist@4.19.0", "--", "yarn"];
 const npm = ["npm", "install", "--allow-git=root"];
 
 export const INSTALL_METHODS: readonly InstallMethod[] = [

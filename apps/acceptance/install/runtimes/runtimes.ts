@@ -18,7 +18,7 @@ export interface Runtime {
 
 export const RUNTIMES: readonly Runtime[] = [
   { name: "bun", version: "1.5.0", words: ["--no-install"] },
-  { name: "deno", version: "2.9.6", words: ["run", "--allow-all"] },
+  { name: "deno", version: "2.9.10", words: ["run", "--allow-all"] },
 ];
 
 const PROGRAMS = ["before-kill.mjs", "after-kill.mjs"];

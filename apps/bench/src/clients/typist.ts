@@ -19,7 +19,9 @@ export class Typist implements AsyncDisposable {
 
   static async open(url: string, name: string): Promise<Typist> {
     const later: { typist?: Typist } = {};
-    const client = await openRawClient(url, name, (frame) => later.typist?.received(frame));
+    const client = await openRawClient(url, name, (frame) => {
+      if (later.typist) later.typist.#received(frame);
+    });
     return (later.typist = new Typist(client));
   }
 
@@ -41,7 +43,7 @@ export class Typist implements AsyncDisposable {
     return this.client.close();
   }
 
-  private received(frame: Buffer): void {
+  #received(frame: Buffer): void {
     this.echoed += readStamps(frame);
     this.goOn();
   }

@@ -21,7 +21,7 @@ const USER_LENGTH_MAX = 40;
 
 export function createBackend({ peers, privateKey, password }: Settings): Express {
   const app = express();
-  const cookieKey = hash(privateKey.export({ type: "pkcs8", format: "pem" }).toString()).toString("hex");
+  const cookieKey = hash(privateKey.export({ type: "pkcs8", format: "pem" })).toString("hex");
 
   app.use(express.static(join(import.meta.dirname, "../dist")));
   app.use(express.json(), cookieSession({ name: "notes", keys: [cookieKey], sameSite: "strict", maxAge: SESSION_MS }));

@@ -44,7 +44,7 @@ async function finishExpiry({ inStore }, { client }) {
 it("[COL97] the search finds exactly the stored prefixes of the names, also if one comes many times", async () => {
   const text = fc.string({ unit: fc.constantFrom("a", "b", "/", "\uffff"), maxLength: 5 });
   const keys = fc.array(text, { maxLength: 200, size: "max" });
-  const property = fc.asyncProperty(keys, fc.array(text), async (all, names) => {
+  const property = fc.property(keys, fc.array(text), async (all, names) => {
     const sorted = all.toSorted();
     const read = async (low, high, count) => sorted.filter((key) => low <= key && key <= high).slice(0, count);
     const expected = new Set(sorted.filter((key) => names.some((name) => name.startsWith(key))));

@@ -4,7 +4,7 @@ import * as Y from "yjs";
 import { REAL_DELETIONS, RIVALS, rivalUpdates } from "@yarrow/replica/test/engine/rivals.ts";
 import { Acknowledgements } from "../../src/document/acknowledgements.ts";
 
-it("settles exactly the edits before the first one that has not been echoed, in any order of echoes", () => {
+it("settles exactly the edits before the first one that has not been echoed, in any order of echoes", async () => {
   const edits = fc.array(fc.record({ deletes: fc.boolean(), at: fc.nat(), rank: fc.nat() }), { maxLength: 30 });
   const holds = fc.property(edits, (script) => {
     const doc = new Y.Doc();
@@ -25,7 +25,7 @@ it("settles exactly the edits before the first one that has not been echoed, in 
       expect(acknowledgements.settled).toBe(Math.min(updates.length, ...missing));
     }
   });
-  fc.assert(holds);
+  await fc.assert(holds);
 });
 
 /** A copy of what a peer has stored. Nothing that it does by itself is acknowledged. */

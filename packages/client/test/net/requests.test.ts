@@ -53,7 +53,7 @@ it.for([
 ])("[WEB350] the deadline of a body on %s", async ([, answerMs, aliveMs, call, expected]) => {
   vi.stubGlobal("fetch", (url, { signal }) => {
     if (!url.endsWith("/readyz")) return answerAfter(answerMs, signal);
-    return answerAfter(Date.now() < aliveMs ? 1_000 : Infinity, signal);
+    return answerAfter(Date.now() < Number(aliveMs) ? 1_000 : Infinity, signal);
   });
   expect(await outcomeOf(requesterWith().send("documents", { method: "POST", body: BODY, ...call }))).toEqual(expected);
 });

@@ -13,12 +13,12 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-it("[WEB105] base64 equals that of Node.js, at any size", () => {
+it("[WEB105] base64 equals that of Node.js, at any size", async () => {
   const check = (bytes) => {
     expect(toBase64(bytes)).toBe(Buffer.from(bytes).toString("base64"));
     expect(Buffer.compare(fromBase64(toBase64(bytes)), bytes)).toBe(0);
   };
-  fc.assert(fc.property(fc.uint8Array(), check));
+  await fc.assert(fc.property(fc.uint8Array(), check));
   check(Uint8Array.from({ length: 500_001 }, (_, at) => at % 251).subarray(1));
 });
 

@@ -36,7 +36,7 @@ function watch(see, file = newFile()) {
 const unit = fc.constantFrom(..."\0\x01\x02 'SNTa~\x7f\x80é\uffff", "\ud800", "\udfff");
 const text = fc.string({ unit, maxLength: 3 });
 
-it("[NAT2] keys sort as in IndexedDB, and come back unchanged", () => {
+it("[NAT2] keys sort as in IndexedDB, and come back unchanged", async () => {
   const number = fc.oneof(fc.double({ noNaN: true }), fc.integer({ min: -2, max: 2 })).map((value) => value + 0);
   const { key } = fc.letrec((tie) => ({ key: fc.oneof(number, text, fc.array(tie("key"), { maxLength: 2 })) }));
   const indexedDb = new IDBFactory();
@@ -46,14 +46,14 @@ it("[NAT2] keys sort as in IndexedDB, and come back unchanged", () => {
     expect(decodeKey(first)).toEqual(a);
     expect(first).not.toContain("\0");
   });
-  fc.assert(property, { numRuns: rounds(5_000) });
+  await fc.assert(property, { numRuns: rounds(5_000) });
   expect(encodeKey(-0)).toBe(encodeKey(0));
 });
 
-it("[NAT2] values come back unchanged, and one that cannot be stored is refused", () => {
+it("[NAT2] values come back unchanged, and one that cannot be stored is refused", async () => {
   const values = [text, fc.double(), fc.uint8Array(), fc.constantFrom(undefined, null, true, -0)];
   const anything = fc.anything({ values, key: fc.oneof(text, fc.constant("__proto__")), withMap: true });
-  fc.assert(
+  await fc.assert(
     fc.property(anything, (value) => {
       expect(decodeValue(encodeValue(value))).toEqual(value);
       expect(copyValue(value)).toEqual(value);
@@ -146,7 +146,7 @@ describe.for(DRIVERS)("with %s", (driver) => {
     const databases = await Promise.all(names.map((name) => open(storage, name)));
     const kept = new Map();
     // Rows of all sizes that replace each other make SQLite move them between pages.
-    const steps = fc.sample(fc.tuple(fc.nat(2), fc.nat(60), fc.nat(3)), { seed, numRuns: 400 });
+    const steps = await fc.sample(fc.tuple(fc.nat(2), fc.nat(60), fc.nat(3)), { seed, numRuns: 400 });
     for (const [index, key, size] of steps) {
       const value = (index === 1 ? "theirs " : "private ").repeat(9 ** size + key);
       await databases[index].run(({ rows }) => rows.put(value, key), "relaxed");

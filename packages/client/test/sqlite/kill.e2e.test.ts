@@ -56,7 +56,7 @@ it.for(seeds(2))(
   "[NAT3] all that a killed client has reported as stored reaches the peer once (seed %i)",
   async (seed) => {
     const site = await startSite();
-    const kills = fc.sample(fc.tuple(fc.integer({ min: 1, max: 25 }), fc.nat(8)), { seed, numRuns: KILLS });
+    const kills = await fc.sample(fc.tuple(fc.integer({ min: 1, max: 25 }), fc.nat(8)), { seed, numRuns: KILLS });
     for (const [run, [reports, delayMs]] of kills.entries()) {
       // The driver changes with each run, and the network with every second one.
       site.wire.mode = run & 2 ? "down" : "up";

@@ -18,7 +18,7 @@ export interface ApplicationKey {
 
 export function createApplicationKey(): ApplicationKey {
   const { privateKey } = generateKeyPairSync("ec", { namedCurve: CURVE });
-  const pem = privateKey.export({ type: "pkcs8", format: "pem" }).toString();
+  const pem = privateKey.export({ type: "pkcs8", format: "pem" });
   return { privateKey: pem, publicKey: formatApplicationKey(privateKey) };
 }
 
@@ -26,7 +26,7 @@ export function createApplicationKey(): ApplicationKey {
 export function formatApplicationKey(key: KeyObject): string {
   const { x = "", y = "" } = createPublicKey(key.export({ type: "pkcs8", format: "pem" })).export({ format: "jwk" });
   const point = Buffer.concat([Buffer.of(4), Buffer.from(x, "base64url"), Buffer.from(y, "base64url")]);
-  return PREFIX + (ECDH.convertKey(point, CURVE, undefined, "base64url", "compressed") as string);
+  return PREFIX + ECDH.convertKey(point, CURVE, undefined, "base64url", "compressed");
 }
 
 /** Parses the output of {@link formatApplicationKey}. Returns undefined if the text is not a valid key. */

@@ -15,8 +15,8 @@ function textWith(content: string): Y.Text {
 const words = array(constantFrom("a", "b", "\n", "ü", "😀", "😁", "word "), { maxLength: 30 });
 
 describe("the smallest edit", () => {
-  it("makes any text any other, whole characters only", () => {
-    assert(
+  it("makes any text any other, whole characters only", async () => {
+    await assert(
       property(words, words, (before, after) => {
         const text = textWith(before.join(""));
         editText(text, after.join(""));
@@ -26,8 +26,8 @@ describe("the smallest edit", () => {
     );
   });
 
-  it("leaves alone what stands between the characters", () => {
-    assert(
+  it("leaves alone what stands between the characters", async () => {
+    await assert(
       property(words, words, nat(), (before, after, place) => {
         const text = textWith(before.join(""));
         const at = before.slice(0, place % (before.length + 1)).join("").length;

@@ -103,10 +103,10 @@ describe("the token of an invitation", () => {
     },
   );
 
-  it("[HND30] that is cut short or changed is refused without a word of it", () => {
+  it("[HND30] that is cut short or changed is refused without a word of it", async () => {
     const { owner, host } = arrange();
     const token = invite(owner, host);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 7, max: token.length - 1 }), fc.constantFrom("", "x", "-"), (at, by) => {
         const spoiled = token.slice(0, at) + by;
         fc.pre(spoiled !== token);

@@ -20,8 +20,8 @@ describe("a list of members", () => {
     at: fc.integer({ min: 1, max: 4 }),
   });
 
-  it("keeps the newest statement about each key, and the stricter one in a tie", () => {
-    fc.assert(
+  it("keeps the newest statement about each key, and the stricter one in a tie", async () => {
+    await fc.assert(
       fc.property(fc.array(said, { maxLength: 12 }), (all) => {
         const list = owner.list(...all.map(({ publicKey, standing, at }) => owner.say(publicKey, standing, at)));
         for (const publicKey of [1, 2, 3].map(key)) {
@@ -37,11 +37,11 @@ describe("a list of members", () => {
     );
   });
 
-  it("is the same for any order and repetition of statements", () => {
+  it("is the same for any order and repetition of statements", async () => {
     const some = fc
       .array(said, { minLength: 1, maxLength: 10 })
       .chain((all) => fc.tuple(fc.constant(all), fc.shuffledSubarray([...all, ...all], { minLength: all.length * 2 })));
-    fc.assert(
+    await fc.assert(
       fc.property(some, ([all, again]) => {
         const [one, other] = [all, again].map((list) =>
           owner.list(...list.map(({ publicKey, standing, at }) => owner.say(publicKey, standing, at))),
@@ -53,10 +53,10 @@ describe("a list of members", () => {
     );
   });
 
-  it("[HND26] rejects statements that the owner did not sign, or that were altered", () => {
+  it("[HND26] rejects statements that the owner did not sign, or that were altered", async () => {
     const list = owner.list();
     const sound = owner.say(key(1), "writer");
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(sound.length - 1), fc.integer({ min: 1, max: 255 }), (at, change) => {
         const spoiled = sound.slice();
         spoiled[at]! ^= change;

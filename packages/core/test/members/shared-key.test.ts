@@ -92,7 +92,7 @@ describe("a shared key", () => {
 describe("a key file", () => {
   const pem = (type, options = {}) =>
     generateKeyPairSync(type, { namedCurve: "P-256" }).privateKey.export({ type: "pkcs8", format: "pem", ...options });
-  const text = String(pem("ed25519"));
+  const text = pem("ed25519");
 
   it("is read from a read-only, group-readable file behind symlinks, as Kubernetes mounts a Secret", async () => {
     const mount = temporaryFolder();
@@ -117,7 +117,7 @@ describe("a key file", () => {
   it.each([
     ["is empty", ""],
     ["is truncated or damaged", text.slice(0, 60)],
-    ["contains more than one private key", text + String(pem("ed25519"))],
+    ["contains more than one private key", text + pem("ed25519")],
     ["contains a key of type ec", pem("ec")],
     ["is encrypted", pem("ed25519", { cipher: "aes-128-cbc", passphrase: "secret" })],
     ["is base64-encoded", Buffer.from(text).toString("base64")],

@@ -71,7 +71,7 @@ it("[ROL19] a viewer that deletes the marks that its own cleanup has left is ref
   expect(follower.of("evict")).toMatchObject([{ reason: "read-only" }]);
 });
 
-it("[ROL19] marks count as redundant exactly if Yjs shows the same text without them", () => {
+it("[ROL19] marks count as redundant exactly if Yjs shows the same text without them", async () => {
   const format = fc.tuple(fc.nat(3), fc.nat(3), fc.constantFrom("a", "b"), fc.constantFrom(1, { href: "x" }));
   const holds = fc.property(fc.array(format, { maxLength: 6 }), fc.array(fc.nat(11)), (formats, picks) => {
     const first = new Y.Doc();
@@ -96,5 +96,5 @@ it("[ROL19] marks count as redundant exactly if Yjs shows the same text without 
     const isRedundant = areRedundantMarks(deletes, findInvisible(parts, none).runs);
     expect(isRedundant).toBe(shown(encodeDeleteSet(deletes)) === shown(none));
   });
-  fc.assert(holds, { numRuns: 300 });
+  await fc.assert(holds, { numRuns: 300 });
 });

@@ -7,8 +7,8 @@ import { Seen } from "../../src/gossip/seen.ts";
 const A = "aa".repeat(8) as ProcessId;
 
 describe("seen message ids", () => {
-  it("an id is new only once, in any order of arrival", () => {
-    fc.assert(
+  it("an id is new only once, in any order of arrival", async () => {
+    await fc.assert(
       fc.property(fc.shuffledSubarray(Array.from({ length: 40 }, (_, i) => i + 2)), (order) => {
         const seen = new Seen(createConfig());
         seen.add(A, 1, 0);

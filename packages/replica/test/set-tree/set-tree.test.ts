@@ -57,8 +57,8 @@ const key = fc
 const changes = fc.array(fc.tuple(key, fc.integer({ min: 1, max: 5 })), { maxLength: 120 });
 
 describe("the set tree", () => {
-  it("its sums equal a recomputation after any inserts and replacements, however its leaves split", () => {
-    fc.assert(
+  it("its sums equal a recomputation after any inserts and replacements, however its leaves split", async () => {
+    await fc.assert(
       fc.property(changes, fc.constantFrom(2, 4, 32), (list, leafDocumentsMax) => {
         const store = newStore();
         const tree = new SetTree(store, KEY, leafDocumentsMax);
@@ -74,8 +74,8 @@ describe("the set tree", () => {
     );
   });
 
-  it("a batch of changes gives the same result as applying them one by one", () => {
-    fc.assert(
+  it("a batch of changes gives the same result as applying them one by one", async () => {
+    await fc.assert(
       fc.property(changes, (list) => {
         const [one, many] = [newStore(), newStore()];
         const [tree, other] = [new SetTree(one, KEY, 4), new SetTree(many, KEY, 4)];
@@ -92,8 +92,8 @@ describe("the set tree", () => {
     );
   });
 
-  it("a rollback restores it, splits included", () => {
-    fc.assert(
+  it("a rollback restores it, splits included", async () => {
+    await fc.assert(
       fc.property(changes, changes, (kept, undone) => {
         const store = newStore();
         const tree = new SetTree(store, KEY, 2);
@@ -221,10 +221,10 @@ describe("comparing two trees", () => {
     return { keys: round.differing, questions };
   }
 
-  it("finds exactly what differs, whatever the leaf sizes of the two", () => {
+  it("finds exactly what differs, whatever the leaf sizes of the two", async () => {
     const version = fc.integer({ min: 0, max: 3 });
     const documents = fc.array(fc.tuple(key, version, version), { maxLength: 100 });
-    fc.assert(
+    await fc.assert(
       fc.property(documents, fc.constantFrom(2, 5, 32), fc.constantFrom(2, 5, 32), (list, leavesHere, leavesThere) => {
         const [here, there] = [newStore(), newStore()];
         const mine = new SetTree(here, KEY, leavesHere);

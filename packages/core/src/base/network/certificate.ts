@@ -91,7 +91,7 @@ export class Certificate {
     }
     const options = {
       cert: [leaf, ...chain.filter((certificate) => certificate !== leaf)].map(String).join(""),
-      key: String(key.export({ type: "pkcs8", format: "pem" })),
+      key: key.export({ type: "pkcs8", format: "pem" }),
     };
     try {
       tls.createSecureContext(options);

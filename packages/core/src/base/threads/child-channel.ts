@@ -61,7 +61,7 @@ export function isEnvelope(message: unknown): message is Envelope {
 
 export function portChannel(port: MessagePort): Channel {
   return {
-    post: (envelope, transfer = []) => port.postMessage(envelope, transfer),
+    post: (envelope, transfer = []) => port.postMessage(envelope, [...transfer]),
     listen: (listener) => void port.on("message", listener).on("messageerror", () => listener(undefined)),
   };
 }

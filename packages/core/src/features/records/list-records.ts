@@ -88,7 +88,7 @@ export function checkSelection(
 }
 
 async function addBases(parts: ListParts, request: PageRequest, text: string): Promise<string> {
-  const { issueBase = (_name, base) => base } = request;
+  const { issueBase = (_name: string, base: string) => base } = request;
   const page = JSON.parse(text) as Page<unknown>;
   const found = await withBases(parts, page.records, checkSelection(parts, request).conditions);
   const records = found.map((record) => ({ ...record, base: issueBase(record.name, record.base) }));

@@ -83,7 +83,7 @@ export async function writeEach(
   request: WriteRequest,
 ): Promise<Result[]> {
   const names = namesOf(records);
-  const { copies, timeoutMs, isImport, describe = (error) => error.message } = request;
+  const { copies, timeoutMs, isImport, describe = (error: YarrowError) => error.message } = request;
   parts.writer.check("records", request);
   const cancelled = new AbortController();
   const release = abortWith(cancelled, request.signal);

@@ -64,9 +64,9 @@ export function readFreeBytes(folder: string): number {
 
 /**
  * The unit in which a file system counts its blocks. `bsize` is its preferred transfer size, which is larger on
- * virtiofs, but older releases of Node.js report nothing else.
+ * virtiofs. It counts only where `frsize` is missing or 0.
  */
-export function blockBytesOf({ frsize = 0, bsize }: fs.StatsFs & { readonly frsize?: number }): number {
+export function blockBytesOf({ frsize, bsize }: fs.StatsFs): number {
   return frsize > 0 ? frsize : bsize;
 }
 

@@ -85,12 +85,12 @@ it.each([
   ["🙂", "🙂"],
 ])("[LNG1] %s is not found by %s", (text, words) => expect(openIndex(text).search(words)).toEqual([]));
 
-it("[LNG1] the index gets the same terms as searches and snippets, for any text", LONG, () => {
+it("[LNG1] the index gets the same terms as searches and snippets, for any text", LONG, async () => {
   const unit = fc.oneof(
     fc.constantFrom(..."aZ9 _'é\u0301\u00ad\0語カกิ，⑴ﷺ\ud800".split("")),
     fc.string({ unit: "binary" }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit, maxLength: 40 }), (text) => {
       const lowered = indexedText(text).replaceAll(/[A-Z]/g, (letter) => letter.toLowerCase());
       expect(lowered.match(/[a-z0-9\x80-\uffff]+/g) ?? []).toEqual(Array.from(wordsOf(text), ({ term }) => term));

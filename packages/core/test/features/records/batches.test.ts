@@ -36,11 +36,12 @@ const write = fc.oneof(
 );
 
 /** Three calls. From its fifth write on, a record gets random client ids, so no name has more than four. */
-function callsOf(seed) {
+async function callsOf(seed) {
   const call = fc.array(fc.tuple(fc.nat(39), write), { minLength: 20, maxLength: 30 });
   const counts = new Map();
   const isAllowed = ([number]) => counts.set(number, (counts.get(number) ?? 0) + 1).get(number) <= 4;
-  return fc.sample(call, { seed, numRuns: 3 }).map((writes, index) => ({
+  const calls = await fc.sample(call, { seed, numRuns: 3 });
+  return calls.map((writes, index) => ({
     principal: ["ann", undefined, "bob"][index],
     records: writes.filter(isAllowed).map(([number, fields]) => ({ name: `items/${number}`, ...fields })),
   }));
@@ -83,7 +84,7 @@ it.each(seeds(10))(
   "[BLK24] batches and single writes give the same results, documents, events and authors (seed %i)",
   async (seed) => {
     const batches = watchBatches();
-    const calls = callsOf(seed);
+    const calls = await callsOf(seed);
     const single = await observe(calls, SINGLY);
     expect(batches()).toEqual([]);
     const batched = await observe(calls, {});
