@@ -1,5 +1,5 @@
 /**
- * Prints the last line of a CI run, `N passed, N failed`, from the vitest report. Runs on Node 20 or later.
+ * Prints the last line of a CI run, `N passed, N failed`, from the vitest report.
  *
  * A missing report counts as one failure, and so does a file that failed before its first test. Failures are listed
  * just above the count, because often only the end of a long log is kept. With `--steps`, for a run that has only

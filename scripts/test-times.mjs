@@ -1,4 +1,4 @@
-/** Shows where the time of a test run went, from the report of `test/times-reporter.ts`. Runs on Node 20 or later. */
+/** Shows where the time of a test run went, from the report of `test/times-reporter.ts`. */
 import { relative } from "node:path";
 
 const slowestShown = 20;

@@ -1,7 +1,7 @@
 /**
  * `npm test`: installs, builds, runs all checks and tests, and prints a summary table.
  *
- * It starts on the machine's Node (20 or later), so it uses no dependencies and no recent syntax. Each step then runs
+ * It starts on the machine's Node before anything is installed, so it uses no dependencies. Each step then runs
  * on the Node version that the install provides. `--checks-only` skips the tests. `--all`, used by CI, adds the slowest
  * parts: installing the package into empty folders, comparing it with the previous release, all rounds of the randomized
  * tests, the tests that are marked `LONG` (`@yarrow/testing`), and the end-to-end tier (`*.e2e.test.ts`).

@@ -19,7 +19,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       # The deployment tests need root on Debian 12, and create network and mount namespaces.
       options: --privileged --init
     steps:
@@ -56,7 +56,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       # Packing here also tests the build on this system.
       - run: npm pack
       - run: node apps/acceptance/install/smoke.ts yarrow-core-*.tgz

@@ -49,7 +49,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - uses: azure/setup-helm@v5
       # npm accepts provenance only for a package that names the repository in which it was built.
       - run: |
@@ -120,7 +120,7 @@ jobs:
     runs-on: ubuntu-24.04
     environment: release
     permissions:
-      # For trusted publishing and the provenance statement. Node.js 24 comes with an npm that supports both.
+      # For trusted publishing and the provenance statement. Node.js 26 comes with an npm that supports both.
       id-token: write
     steps:
       - uses: actions/download-artifact@v8
@@ -128,7 +128,7 @@ jobs:
           name: release
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
           registry-url: https://registry.npmjs.org
       - env:
           VERSION: ${{ needs.names.outputs.version }}
@@ -167,7 +167,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - id: pages
         uses: actions/configure-pages@v5
       - env:

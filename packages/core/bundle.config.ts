@@ -61,7 +61,7 @@ export default defineConfig(({ mode }) => {
     plugins: [keepFirst(), format === "es" && [requireHttp(), bundledLibraries(mode === "esm" ? "" : `-${mode}`)]],
     build: {
       ssr: true,
-      target: "node22",
+      target: "node26",
       outDir: pathOf("../../lib/core/dist"),
       emptyOutDir: false,
       minify: false,

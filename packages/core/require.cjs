@@ -2,7 +2,7 @@
 // about requiring an ES module.
 "use strict";
 if (!process.features.require_module) {
-  throw Object.assign(new Error("Yarrow needs Node 22.14.0 or newer, and this is Node " + process.versions.node), {
+  throw Object.assign(new Error("Yarrow needs Node 26 or newer, and this is Node " + process.versions.node), {
     code: "YARROW_NODE_UNSUPPORTED",
     hint: "Install a current Node from https://nodejs.org.",
   });

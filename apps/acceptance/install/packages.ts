@@ -17,7 +17,7 @@ import { RUNTIMES, installRuntimes, useOnRuntime } from "./runtimes/runtimes.ts"
 import { smokeTest } from "./smoke/smoke-test.ts";
 
 /** The oldest supported release and the newest, as versions of the npm package `node`. */
-const OTHER_NODES = ["22.14.0", "latest"];
+const OTHER_NODES = ["26.0.0", "latest"];
 
 const everywhere = process.argv.includes("--everywhere");
 const [given, givenClient] = process.argv.filter((arg) => arg.endsWith(".tgz"));
@@ -65,7 +65,7 @@ async function useInHosts(packed: Promise<string>): Promise<void> {
   const installed = packed.then((tarball) => installHosts(join(folder, "hosts"), tarball));
   for (const [name, use] of Object.entries(HOSTS)) await report(name, installed.then(use));
   for (const version of OTHER_NODES) {
-    const node = ["npx", "-y", `--package=node@${version}`, "--", "node", "--experimental-strip-types"];
+    const node = ["npx", "-y", `--package=node@${version}`, "--", "node"];
     const tested = packed.then((tarball) =>
       run(["env", "-u", "YARROW_TEST_WINDOWS_NODE", ...node, join(import.meta.dirname, "smoke.ts"), tarball], folder),
     );

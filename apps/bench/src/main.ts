@@ -371,7 +371,7 @@ program
 program
   .command("second-year")
   .description("compare the first day of a peer and a device with their second year (needs Linux and cc)")
-  .option("--nodes <list>", "major versions of Node.js; npm fetches those that are not running", counts, [22, 24])
+  .option("--nodes <list>", "major versions of Node.js; npm fetches those that are not running", counts, [26])
   .option("--only <list>", `use only these events: ${Object.keys(EVENTS).join(", ")}`, words)
   .option("--days <n>", "simulated days between the two measured ones", positive, 400)
   .option("--rounds <n>", "rounds of each kind of event in the year", positive, 3)

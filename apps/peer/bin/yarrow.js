@@ -2,8 +2,7 @@
 // The launcher of the `yarrow` command. It checks the Node version before importing anything, because the store's
 // native code would crash an older Node. The syntax is deliberately old, so that an older Node can print the message.
 var found = process.versions.node;
-var parts = found.split(".").map(Number);
-if (parts[0] > 22 || (parts[0] === 22 && parts[1] >= 14)) {
+if (parseInt(found, 10) >= 26) {
   // Assume failure until the command returns, because Node also exits when its event loop simply runs empty.
   process.exitCode = 1;
   (process.argv[2] === "serve" ? import("../dist/daemon.js") : import("../dist/main.js"))
@@ -26,7 +25,7 @@ if (parts[0] > 22 || (parts[0] === 22 && parts[1] >= 14)) {
     );
 } else {
   process.stderr.write(
-    "yarrow: YARROW_NODE_UNSUPPORTED needs Node 22.14.0 or newer, and this is Node " +
+    "yarrow: YARROW_NODE_UNSUPPORTED needs Node 26 or newer, and this is Node " +
       found +
       "\n  hint: Install a current Node from https://nodejs.org.\n",
   );

@@ -4,11 +4,10 @@
  */
 import { YarrowError } from "@yarrow/protocol";
 
-const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
-if (major < 22 || (major === 22 && minor < 14)) {
+if (Number.parseInt(process.versions.node, 10) < 26) {
   throw new YarrowError(
     "YARROW_NODE_UNSUPPORTED",
-    `Yarrow needs Node 22.14.0 or newer, and this is Node ${process.versions.node}`,
+    `Yarrow needs Node 26 or newer, and this is Node ${process.versions.node}`,
     { hint: "Install a current Node from https://nodejs.org." },
   );
 }

@@ -30,8 +30,6 @@ test("[OPS20] the pieces of the pages for embedders are one program, which runs 
   const details = blocks(read("docs/reference/embedding.md"), "js");
   const shutdown = guide.findIndex((code) => code.includes("await peer.close()"));
   const program = guide.toSpliced(shutdown, 0, ...details).join("\n");
-  // Node 22 cannot read it.
-  expect(program).not.toMatch(/\bawait using\b/);
   const folder = temporaryFolder();
   mkdirSync(join(folder, "node_modules/@yarrow"), { recursive: true });
   const core = join(repository, "packages/core");

@@ -42,7 +42,7 @@ test("[HOST1] the request during which the package is loaded is forgotten too", 
       withoutContext(() => context.enterWith("a handler"));
       console.log(JSON.stringify([withoutContext(() => context.getStore()), context.getStore()]));
     });`;
-  // The second is the implementation of Node.js 22.
+  // The second selects the older implementation, with async hooks.
   for (const flags of [[], ["--no-async-context-frame"]]) {
     const { stdout } = await promisify(execFile)(process.execPath, [...flags, "-e", program], {
       cwd: import.meta.dirname,

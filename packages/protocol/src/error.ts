@@ -509,7 +509,7 @@ export type YarrowErrorCode =
    * See [TLS](../guides/tls.md). With `--trust` or `--key`, the port can serve other peers without either.
    */
   | "YARROW_LISTEN_INSECURE"
-  /** Yarrow needs Node.js 22.14.0 or later, without `--permission`. */
+  /** Yarrow needs Node.js 26 or later, without `--permission`. */
   | "YARROW_NODE_UNSUPPORTED"
   /**
    * The files that the peer's threads start from are missing, because `@yarrow/core` was bundled or its installation

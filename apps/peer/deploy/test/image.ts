@@ -30,7 +30,7 @@ async function bootstrapDebian(target: string, packages: readonly string[]): Pro
 
 /** Returns a tar file of a Debian system that has only the Debian package's dependencies. It is built once. */
 export async function baseSystem(): Promise<string> {
-  const packages = ["adduser", "libstdc++6"];
+  const packages = ["adduser", "libatomic1", "libstdc++6"];
   const cached = join(TOOLS, `${[DEBIAN, ...packages].join("-")}.tar`);
   if (existsSync(cached)) return cached;
   mkdirSync(TOOLS, { recursive: true });

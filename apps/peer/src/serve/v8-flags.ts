@@ -4,7 +4,7 @@
  *
  * Measured on a warmed-up peer with 100 readers and 200 updates per second, the first flag saves 2 to 5 % of CPU time
  * and the one for Maglev about 2 %. Turning off the memory reducer saves 15 % on bursts of connections or writes
- * that are 10 to 30 s apart. Node 22 to 26 support all of these flags. An unsupported flag prints a warning on stderr,
+ * that are 10 to 30 s apart. An unsupported flag prints a warning on stderr,
  * which a test checks for.
  */
 import { totalmem } from "node:os";
@@ -18,7 +18,7 @@ import { budgetOf } from "@yarrow/core/command";
 /**
  * How often a function is called before TurboFan optimizes it. TurboFan compiles many times more slowly than Maglev, and
  * with a low count it takes a third of the CPU time while the first thousand clients connect. Twice this count costs
- * saturated writers about 4 % on the main thread. A build without Maglev, such as Node 22, has no other optimizer, and
+ * saturated writers about 4 % on the main thread. A build without Maglev has no other optimizer, and
  * there a low count saves about 3 %.
  */
 const TURBOFAN_CALLS = Reflect.get(process.config.variables, "v8_enable_maglev") === 1 ? 5_000 : 1_000;
@@ -55,7 +55,7 @@ const GARBAGE_BYTES = { usual: 24 * 1024 * 1024, saturated: 64 * 1024 * 1024 } a
  */
 const GROWTH_PERCENT = { min: 50, max: 200 } as const;
 /**
- * The size at which the young generation stops growing. Node 22 goes on to 32 MiB and Node 24 to 128 MiB, which saves
+ * The size at which the young generation stops growing. By default it grows several times larger, which saves
  * little time unless short-lived data outgrows this size; see {@link needsLargerYoungGeneration}.
  */
 const YOUNG_BYTES_MAX = 16 * 1024 * 1024;

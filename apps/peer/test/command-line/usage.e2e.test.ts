@@ -288,13 +288,13 @@ describe("no peer", () => {
 });
 
 test("an outdated Node.js is reported before anything is imported", async () => {
-  const pretend = `Object.defineProperty(process.versions, "node", { value: "20.19.0" }); import(${JSON.stringify(COMMAND)});`;
+  const pretend = `Object.defineProperty(process.versions, "node", { value: "24.21.0" }); import(${JSON.stringify(COMMAND)});`;
   const { code, stderr } = await new Promise<{ code: number; stderr: string }>((resolve) => {
     execFile(process.execPath, ["--input-type=commonjs", "-e", pretend], (error, _stdout, stderr) => {
       resolve({ code: Number(error?.code ?? process.exitCode ?? 0), stderr });
     });
   });
-  expect(stderr).toContain("yarrow: YARROW_NODE_UNSUPPORTED needs Node 22.14.0 or newer, and this is Node 20.19.0");
+  expect(stderr).toContain("yarrow: YARROW_NODE_UNSUPPORTED needs Node 26 or newer, and this is Node 24.21.0");
   expect(code).toBe(1);
 });
 

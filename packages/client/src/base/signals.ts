@@ -10,8 +10,7 @@ const followers = new WeakMap<AbortSignal, Set<AbortController>>();
  * Aborts a controller with the first of the signals that aborts, until the returned function is called. Call that when
  * the work ends, or a signal that lives longer keeps the controller in memory.
  *
- * It replaces `AbortSignal.any`, which Safari lacks before 17.4. On Node.js 22, each call of that also leaks memory for
- * as long as one of its signals lives.
+ * It replaces `AbortSignal.any`, which Safari lacks before 17.4.
  */
 export function abortWith(controller: AbortController, ...signals: (AbortSignal | null | undefined)[]): () => void {
   const given = signals.filter((signal) => !!signal);

@@ -72,7 +72,7 @@ export async function* freeSocketLocations(folder: string): AsyncGenerator<Socke
   };
 }
 
-/** Returns undefined if the path is too long for this system. Node.js 22 would truncate it and use another file. */
+/** Returns undefined if the path is too long for this system. */
 async function shorten(file: string): Promise<SocketLocation | undefined> {
   if (Buffer.byteLength(file) <= SOCKET_PATH_BYTES_MAX) return { address: file, file, release: async () => {} };
   if (process.platform !== "linux") return undefined;

@@ -61,7 +61,7 @@ async function startControlServer(folder: string, { api, bridge }: ControlParts)
   };
   const http = createHttpServer({ keepAliveTimeout: 0, requestTimeout: 0, headersTimeout: 0 }, answer);
   http.on("upgrade", (request, socket: Socket, head) => {
-    if (!asksForWebSocket(request)) return declineUpgrade(request, socket, head);
+    if (!asksForWebSocket(request)) return declineUpgrade(request, socket);
     // A bridge connection has its own limits, and the peer closes it separately.
     open.delete(socket);
     bridge(request, socket, head, answer);

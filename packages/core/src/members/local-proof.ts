@@ -97,9 +97,7 @@ export class LocalProofs {
       try {
         // The owner of a parent folder could have swapped the file in between.
         const { dev, ino, uid } = await handle.stat();
-        // On Windows 11, Node.js before 22.17 and 24.2 reports different devices for a path and its handle.
-        const isSameDevice = dev === before.dev || process.platform === "win32";
-        if (!isSameDevice || ino !== before.ino || uid !== before.uid) return undefined;
+        if (dev !== before.dev || ino !== before.ino || uid !== before.uid) return undefined;
         const key = createPrivateKey(await handle.readFile());
         return key.asymmetricKeyType === "ed25519" ? publicBytes(key) : undefined;
       } finally {

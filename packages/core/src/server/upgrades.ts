@@ -191,7 +191,7 @@ export class Upgrades {
     // An HTTP/1.1 server only has `net` and `tls` sockets.
     const socket = duplex as Socket;
     // An HTTP/1.1 client may offer another protocol, such as HTTP/2, with any request.
-    if (!asksForWebSocket(request)) return declineUpgrade(request, socket, head);
+    if (!asksForWebSocket(request)) return declineUpgrade(request, socket);
     socket.on("error", ignoreSocketError);
     const targets = this.#targets;
     if (targets === undefined) return refuseForNow(request, socket, "the peer is starting or stopping");

@@ -4,7 +4,6 @@
  */
 import fs from "node:fs";
 import { rename, rm } from "node:fs/promises";
-import path from "node:path";
 import { sleep } from "../time/background.ts";
 
 /** The pauses between attempts, about two seconds in all. */
@@ -16,7 +15,7 @@ export function renameSync(from: string, to: string): void {
 }
 
 export function removeSync(file: string, options?: fs.RmOptions): void {
-  retrySync(() => (process.platform === "win32" ? removeEntries(file, options) : fs.rmSync(file, options)));
+  retrySync(() => fs.rmSync(file, options));
 }
 
 export function renameAsync(from: string, to: string): Promise<void> {
@@ -25,20 +24,6 @@ export function renameAsync(from: string, to: string): Promise<void> {
 
 export function removeAsync(file: string, options?: fs.RmOptions): Promise<void> {
   return retry(() => rm(file, options));
-}
-
-/**
- * On Windows, `fs.rmSync` of Node.js 23.0 to 24.13.0 crashes or silently removes nothing if the path has a character
- * outside ASCII. The calls here and the asynchronous `rm` are not affected.
- */
-function removeEntries(file: string, { force = false, recursive = false }: fs.RmOptions = {}): void {
-  try {
-    if (!recursive || !fs.lstatSync(file).isDirectory()) return fs.unlinkSync(file);
-    for (const name of fs.readdirSync(file)) removeEntries(path.join(file, name), { force: true, recursive });
-    fs.rmdirSync(file);
-  } catch (error) {
-    if (!force || (error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
-  }
 }
 
 function retrySync(change: () => void): void {

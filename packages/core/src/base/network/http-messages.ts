@@ -1,5 +1,5 @@
 /** Low-level helpers for Node's HTTP server: request targets, upgrade offers and small JSON responses. */
-import { createServer, ServerResponse } from "node:http";
+import { ServerResponse } from "node:http";
 import type { IncomingMessage, Server } from "node:http";
 import type { Socket } from "node:net";
 import { TLSSocket } from "node:tls";
@@ -34,61 +34,22 @@ export function asksForWebSocket({ method, headers }: IncomingMessage): boolean 
 /** The fields that Node's HTTP server keeps on each of its sockets. */
 type ServerSocket = Socket & { readonly server?: Server; readonly _httpMessage?: ServerResponse | null };
 
-/** Node's function that attaches an HTTP parser to a socket. It serves whichever server it is called on. */
-const [attachParser] = createServer().listeners("connection");
-
-/** From version 26, Node keeps parsing an upgrade request, and delivers its body through the request object. */
-const PARSES_UPGRADE_BODIES = Number.parseInt(process.versions.node) >= 26;
-
-/** Node drops the headers beyond this number, unless the server's `maxHeadersCount` says otherwise. */
-const HEADERS_MAX = 1_000;
-
 /**
  * Serves a request with an `Upgrade` offer, such as `h2c`, as ordinary HTTP on the server that received it (RFC 9110,
- * section 7.8). Node up to 25 has stopped parsing here, so the request object has no body: that is still in `head` and
- * the socket. The request is therefore put back without the offer and parsed again, which also keeps chunked bodies,
- * `Expect: 100-continue`, timeouts and keep-alive working.
+ * section 7.8). Node keeps parsing such a request, and delivers its body through the request object.
  */
-export function declineUpgrade(request: IncomingMessage, socket: Socket, head: Buffer): void {
-  const { server, _httpMessage: earlier } = request.socket as ServerSocket;
+export function declineUpgrade(request: IncomingMessage, socket: Socket): void {
+  const { server } = request.socket as ServerSocket;
   if (server === undefined || server.listenerCount("request") === 0) {
     const headers = { upgrade: "websocket", connection: "Upgrade" };
     return answerPlainly(request, socket, (_asked, response) =>
       answerJson(response, 426, { error: "this address accepts only WebSocket connections" }, headers),
     );
   }
-  if (PARSES_UPGRADE_BODIES || !request.complete || request.readableLength > 0) {
-    return answerPlainly(request, request.socket, (_asked, response) => {
-      if (request.headers.expect?.toLowerCase() === "100-continue") response.writeContinue();
-      server.emit("request", request, response);
-    });
-  }
-  // A dropped Content-Length header would turn the body into a second request.
-  if (request.rawHeaders.length / 2 >= ((server.maxHeadersCount ?? HEADERS_MAX) || Number.POSITIVE_INFINITY)) {
-    return answerPlainly(request, socket, (_asked, response) =>
-      answerJson(response, 431, { error: "the request has too many headers" }),
-    );
-  }
-  const parseAgain = (): void => {
-    if (!socket.writable) return void socket.destroy();
-    socket.off("error", ignoreSocketError).unshift(Buffer.concat([headWithoutOffer(request), head]));
-    Reflect.apply(attachParser!, server, [socket]);
-  };
-  socket.on("error", ignoreSocketError);
-  // With pipelining, the response to an earlier request may still be using the socket.
-  const whenIdle = (response: ServerResponse | null | undefined): void => {
-    if (response)
-      response.once("close", () => whenIdle(socket.writable ? (socket as ServerSocket)._httpMessage : null));
-    else parseAgain();
-  };
-  whenIdle(earlier);
-}
-
-function headWithoutOffer({ method, url, httpVersion, rawHeaders }: IncomingMessage): Buffer {
-  const lines = [`${method} ${url} HTTP/${httpVersion}`];
-  for (let index = 0; index < rawHeaders.length; index += 2)
-    if (rawHeaders[index]!.toLowerCase() !== "upgrade") lines.push(`${rawHeaders[index]}:${rawHeaders[index + 1]}`);
-  return Buffer.from(`${lines.join("\r\n")}\r\n\r\n`, "latin1");
+  answerPlainly(request, request.socket, (_asked, response) => {
+    if (request.headers.expect?.toLowerCase() === "100-continue") response.writeContinue();
+    server.emit("request", request, response);
+  });
 }
 
 /** Node removes its own error listener when it hands over a socket. An error is followed by `close`. */

@@ -92,7 +92,7 @@ function threadLauncher(file: string, options: WorkerOptions): Launcher {
       post,
       keepAlive: (isNeeded) => (isNeeded ? worker.ref() : worker.unref()),
       kill: () => void worker.terminate().catch(() => undefined),
-      // Node.js has this method from 22.16 on. It rejects if the thread has ended.
+      // Deno lacks this method. It rejects if the thread has ended.
       memory: async () => {
         const used = await worker.getHeapStatistics?.().catch(() => undefined);
         return used && { heap: used.used_heap_size, buffers: used.external_memory };
