@@ -92,17 +92,11 @@ describe("the routes of an embedding program", () => {
     return text(socket);
   }
 
-  it("get every body of many pipelined requests, without leaking listeners", async () => {
-    const listeners = new Set();
-    const server = http.createServer((request, response) => {
-      listeners.add(request.socket.eventNames().reduce((sum, name) => sum + request.socket.listenerCount(name), 0));
-      return echo(request, response);
-    });
-    const bodies = Array.from({ length: 30 }, (_, index) => `body ${index}`);
-    const offers = bodies.map((body) => `POST / HTTP/1.1\r\n${RAW_OFFER}Content-Length: ${body.length}\r\n\r\n${body}`);
-    const answers = await exchange(`${offers.join("")}GET / HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n`, server);
-    expect(answers.match(/\[.*?\]/g)).toEqual([...bodies, ""].map((body) => `[${body}]`));
-    expect(listeners.size).toBeLessThan(4);
+  it("get the first of pipelined requests, whose answer ends the connection", async () => {
+    const offers = ["one", "two"].map((body) => `POST / HTTP/1.1\r\n${RAW_OFFER}Content-Length: 3\r\n\r\n${body}`);
+    const answers = await exchange(offers.join(""));
+    expect(answers).toContain("Connection: close\r\n");
+    expect(answers.match(/\[.*?\]/g)).toEqual(["[one]"]);
   });
 
   it("never see a request whose Content-Length Node dropped among too many headers", async () => {

@@ -36,7 +36,8 @@ type ServerSocket = Socket & { readonly server?: Server; readonly _httpMessage?:
 
 /**
  * Serves a request with an `Upgrade` offer, such as `h2c`, as ordinary HTTP on the server that received it (RFC 9110,
- * section 7.8). Node keeps parsing such a request, and delivers its body through the request object.
+ * section 7.8). The answer ends the connection, because Node parses nothing after that request's body. Declining in
+ * `shouldUpgradeCallback` would keep the connection, but silently drop the requests that are pipelined behind it.
  */
 export function declineUpgrade(request: IncomingMessage, socket: Socket): void {
   const { server } = request.socket as ServerSocket;
