@@ -52,7 +52,8 @@ export function serveJobs<Request, Answer>(
     const { job } = message;
     handle(message.body as Request, (body, transfer) => channel.post({ job, body }, transfer), job);
   });
-  channel.post({ job: READY });
+  // Node.js loads modules without a pause, so the error of a preload that cannot listen has not been emitted yet.
+  setImmediate(() => channel.post({ job: READY }));
 }
 
 export function isEnvelope(message: unknown): message is Envelope {
