@@ -64,7 +64,7 @@ catalog:
   yaml: 2.9.1
   # A range, as for lib0 and y-protocols, so that an application and Yarrow share one copy. Tests cover the oldest version.
   yjs: ^13.6.9
-  zod: 4.7.4
+  zod: 4.7.3
 overrides:
   # The server's own ranges install two incompatible copies of Yjs. These versions work together.
   "@y/websocket-server>@y/protocols": 1.0.6-1
@@ -84,4 +84,4 @@ minimumReleaseAgeExclude:
   - "@aws-sdk/token-providers@3.1204.0"
   - "@aws-sdk/types@3.975.5"
   - "@aws-sdk/xml-builder@3.972.49"
-  - zod@4.7.4
+  - zod@4.7.3 || 4.7.4
