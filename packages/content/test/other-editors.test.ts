@@ -124,7 +124,10 @@ describe("BlockNote", () => {
           return [name, [spec.content, spec.group, spec.excludes, Object.fromEntries(attrs)]];
         }),
       );
-    expect(rules(new Schema(BLOCKNOTE))).toEqual(rules(blockNote.defaultSchema));
+    const expected = rules(blockNote.defaultSchema);
+    // Stored documents have this attribute of earlier editors.
+    for (const type of ["audio", "image", "video"]) expected[type][3].showPreview = true;
+    expect(rules(new Schema(BLOCKNOTE))).toEqual(expected);
   });
 });
 

@@ -95,6 +95,7 @@ function block(content: string, defaults: Attrs): NodeSpec {
 const COLORS = { backgroundColor: "default", textColor: "default" };
 const TEXT = { ...COLORS, textAlignment: "left" };
 const FILE = { backgroundColor: "default", name: "", url: "", caption: "" };
+// BlockNote 0.59 has no `showPreview`, but stored documents and earlier editors do.
 const VISUAL = { ...FILE, textAlignment: "left", showPreview: true, previewWidth: null };
 const CELL = { ...TEXT, colspan: 1, rowspan: 1, colwidth: null };
 
@@ -120,7 +121,7 @@ const nodes: Record<string, NodeSpec> = {
   image: block("", VISUAL),
   video: block("", VISUAL),
   table: block("tableRow+", { textColor: "default" }),
-  tableRow: { content: "(tableCell | tableHeader)+" },
+  tableRow: { content: "(tableCell | tableHeader)*" },
   tableHeader: { content: "tableContent+", attrs: withDefaults(CELL) },
   tableCell: { content: "tableContent+", attrs: withDefaults(CELL) },
   tableParagraph: { content: "inline*", group: "tableContent" },
