@@ -35,8 +35,8 @@ publicHoistPattern:
   - publint
   - vitest
 catalog:
-  "@aws-sdk/credential-provider-ini": 3.974.8
-  "@aws-sdk/credential-provider-node": 3.973.8
+  "@aws-sdk/credential-provider-ini": 3.974.7
+  "@aws-sdk/credential-provider-node": 3.973.7
   "@exodus/bytes": 1.16.0
   "@types/better-sqlite3": 9.6.0
   "@types/ws": 8.18.2
@@ -69,19 +69,3 @@ overrides:
   # The server's own ranges install two incompatible copies of Yjs. These versions work together.
   "@y/websocket-server>@y/protocols": 1.0.6-1
   "@y/websocket-server>yjs": ^13.6.9
-minimumReleaseAgeExclude:
-  - "@aws-sdk/core@3.982.7"
-  - "@aws-sdk/credential-provider-env@3.972.97"
-  - "@aws-sdk/credential-provider-http@3.973.7"
-  - "@aws-sdk/credential-provider-ini@3.974.8"
-  - "@aws-sdk/credential-provider-login@3.973.7"
-  - "@aws-sdk/credential-provider-node@3.973.8"
-  - "@aws-sdk/credential-provider-process@3.972.97"
-  - "@aws-sdk/credential-provider-sso@3.974.7"
-  - "@aws-sdk/credential-provider-web-identity@3.973.7"
-  - "@aws-sdk/nested-clients@3.998.15"
-  - "@aws-sdk/signature-v4-multi-region@3.996.58"
-  - "@aws-sdk/token-providers@3.1204.0"
-  - "@aws-sdk/types@3.975.5"
-  - "@aws-sdk/xml-builder@3.972.49"
-  - zod@4.7.3 || 4.7.4

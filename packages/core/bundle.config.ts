@@ -71,7 +71,8 @@ export default defineConfig(({ mode }) => {
         input: input.map(pathOf),
         external: (id) => external.some((name) => id === name || id.startsWith(`${name}/`)),
         // Some modules load on demand in a thread or in the command, but not here.
-        checks: { ineffectiveDynamicImport: false },
+        // The packages' entry points re-export their modules, which keeps the bundler from joining some files.
+        checks: { ineffectiveDynamicImport: false, ineffectiveChunkOptimization: false },
         output: {
           format,
           // One flat folder, so that threads and the console's files can be found from any module.
