@@ -15,7 +15,9 @@ const TOKENS_MAX = 3 * NODES_MAX;
 const TASK_MARKER = /^\[([ xX])\](?:\s+|$)/;
 /** The scripts, and the punctuation and full-width forms that are used with them. */
 const CJK = String.raw`[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{sc=Bopomofo}\u3001-\u30ff\ufe30-\ufe4f\uff01-\uffef]`;
-const [ENDS_WITH_CJK, STARTS_WITH_CJK] = [new RegExp(`${CJK}$`, "u"), new RegExp(`^${CJK}`, "u")];
+// With the flag `u`, the V8 of Node.js 26.15 misses a class at the end of a text if the character is a surrogate pair.
+const ENDS_WITH_CJK = new RegExp(`${CJK}$`, "v");
+const STARTS_WITH_CJK = new RegExp(`^${CJK}`, "v");
 
 /** The library passes this object to every rule, and keeps the link definitions in it. */
 interface Progress extends Env {
