@@ -5,6 +5,7 @@
  * One timer runs at a time. The next one starts only after all promises and all calls to the file system have ended, so
  * the speed of the machine cannot change their order.
  */
+import files from "node:fs/promises";
 import { syncBuiltinESMExports } from "node:module";
 import timers from "node:timers";
 import timerPromises from "node:timers/promises";
@@ -18,6 +19,8 @@ const realPause = timerPromises.setTimeout;
 let nowMs = 0;
 /** The next timer is the last one. */
 let queue: Timer[] = [];
+/** The calls for a whole file that are under way. Node.js does not list those among its active requests. */
+let wholeFileCalls = 0;
 
 class Timer {
   dueMs = 0;
@@ -76,7 +79,7 @@ export async function runInVirtualTime(task, afterTimer) {
   result.catch(() => {});
   for (let count = 0; count < TIMERS_MAX; count++) {
     await realTurn();
-    while (process._getActiveRequests().length > 0) await realPause(1);
+    while (wholeFileCalls > 0 || process._getActiveRequests().length > 0) await realPause(1);
     if (hasEnded) return result;
     afterTimer();
     const [timer] = queue.splice(
@@ -127,6 +130,13 @@ AbortSignal.timeout = (ms) => {
   setTimeout(() => controller.abort(new DOMException("the time is up", "TimeoutError")), ms);
   return controller.signal;
 };
+for (const name of ["readFile", "writeFile", "appendFile"]) {
+  const call = files[name];
+  files[name] = (...values) => {
+    wholeFileCalls++;
+    return call(...values).finally(() => wholeFileCalls--);
+  };
+}
 Date.now = () => START_MS + nowMs;
 performance.now = now;
 // Work takes no virtual time, so a peer must find itself idle.
