@@ -82,7 +82,9 @@ describe("a failed dial", () => {
   });
 
   it("[LNK18] another kind of server", async () => {
-    const port = await listen(createServer((socket) => socket.on("error", () => {}).end("SSH-2.0-server\r\n")));
+    // As on a real line, the greeting arrives after the request has left. Node.js hangs up on an earlier one.
+    const greet = (socket) => socket.on("error", () => {}).once("data", () => socket.end("SSH-2.0-server\r\n"));
+    const port = await listen(createServer(greet));
     expect(await failureOf(`ws://127.0.0.1:${port}`)).toMatchObject({
       code: "NOT_YARROW",
       reason: expect.stringContaining("not HTTP"),

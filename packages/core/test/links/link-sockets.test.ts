@@ -130,10 +130,9 @@ describe("LinkSockets", () => {
     const end = new End();
     end.sockets.dial("nonsense");
     expect((await end.next("dial-failed")).url).toBe("nonsense");
-    const server = createServer((socket) => socket.end("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")).listen(
-      0,
-      "127.0.0.1",
-    );
+    const server = createServer((socket) =>
+      socket.once("data", () => socket.end("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")),
+    ).listen(0, "127.0.0.1");
     cleanUps.push(() => void server.close());
     await once(server, "listening");
     const url = `ws://127.0.0.1:${(server.address() as AddressInfo).port}`;
