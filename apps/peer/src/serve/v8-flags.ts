@@ -182,9 +182,10 @@ function oldGenerationBytes(): number {
 function limitYoungGeneration(mayGrow: boolean): void {
   const young = getHeapSpaceStatistics().find((space) => space.space_name === "new_space");
   if (young === undefined) return;
-  const isFull =
-    isMemorySmall && young.space_used_size + young.space_available_size > 0.75 * SMALL_MEMORY.semiSpaceBytes;
-  const factor = isFull ? 1 : youngGrowthFactorFor(young.space_size, mayGrow, openSessions);
+  // `space_size` counts only the pages that are in use, which are few after a collection.
+  const semiSpaceBytes = young.space_used_size + young.space_available_size;
+  const isFull = isMemorySmall && semiSpaceBytes > 0.75 * SMALL_MEMORY.semiSpaceBytes;
+  const factor = isFull ? 1 : youngGrowthFactorFor(2 * semiSpaceBytes, mayGrow, openSessions);
   if (factor !== youngGrowthFactor) setFlagsFromString(`--semi-space-growth-factor=${(youngGrowthFactor = factor)}`);
 }
 

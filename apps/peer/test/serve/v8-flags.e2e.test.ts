@@ -79,21 +79,24 @@ it("the young generation stops growing, however much long-lived data passes thro
   const script = `
     (await import(process.argv[1])).setV8Flags();
     const kept = [];
-    let largest = 0;
+    const sizes = [];
     for (let at = 0; at < 2e6; at++) {
       kept.push({ at, text: [at] });
       if (at % 1e4 !== 0) continue;
       await new Promise(setImmediate);
       const spaces = process.getBuiltinModule("node:v8").getHeapSpaceStatistics();
-      largest = Math.max(largest, spaces.find((space) => space.space_name === "new_space").space_size);
+      const young = spaces.find((space) => space.space_name === "new_space");
+      sizes.push(Math.round((young.space_used_size + young.space_available_size) / 2 ** 20));
     }
-    console.log(largest);`;
-  // Without this flag, V8's background threads decide when a collection ends, and so whether the limit is set in time.
-  const words = ["--predictable", "--input-type=module", "-e", script, module];
+    console.log(JSON.stringify(sizes));`;
+  // Otherwise V8's background threads decide whether the limit is set in time, and new objects exceed it during marking.
+  const words = ["--predictable", "--no-incremental-marking", "--input-type=module", "-e", script, module];
   const { stdout, stderr } = await promisify(execFile)(process.execPath, words);
   expect(stderr).toBe("");
-  // Loading the sources has taken it to 32 MiB. That would double, and also counts pages that are yet to be released.
-  expect(Number(stdout)).toBeLessThan(63 * 2 ** 20);
+  // Each half stops at 8 MiB, unless loading the sources has already made it larger. V8 would go on to 32.
+  const [first, ...later] = JSON.parse(stdout);
+  expect(first).toBeLessThan(32);
+  expect(Math.max(...later)).toBeLessThanOrEqual(Math.max(first, 8));
 });
 
 it.each([
@@ -121,18 +124,18 @@ it("the young generation grows past that limit when short-lived data keeps outli
     (await import(process.argv[1])).setV8Flags();
     const kept = [];
     let size = 0;
-    for (let at = 0; at < 5e7 && size <= 100 * 2 ** 20; at++) {
+    for (let at = 0; at < 5e7 && size <= 16 * 2 ** 20; at++) {
       kept[at % 3e5] = { at, text: [at] };
       if (at % 1e4 !== 0) continue;
       await new Promise(setImmediate);
       const spaces = process.getBuiltinModule("node:v8").getHeapSpaceStatistics();
-      size = spaces.find((space) => space.space_name === "new_space").space_size;
+      size = spaces.find((space) => space.space_name === "new_space").space_available_size;
     }
     console.log(size);`;
   // V8 would otherwise allocate these objects directly in the old generation.
   const words = ["--no-allocation-site-pretenuring", "--input-type=module", "-e", script, module];
   const { stdout } = await promisify(execFile)(process.execPath, words);
-  expect(Number(stdout)).toBeGreaterThan(100 * 2 ** 20);
+  expect(Number(stdout)).toBeGreaterThan(16 * 2 ** 20);
 });
 
 it.each([
