@@ -62,7 +62,8 @@ class History {
 it.each(seeds(3))("[ARC3] seed %i: the state at every second is preserved", LONG, async (seed) => {
   const random = createRandom(seed);
   const storage = new MemoryStore();
-  const flaky = failing(storage, random, 0.01);
+  // The number of requests depends on timing, so the failures must not draw from the numbers that decide the steps.
+  const flaky = failing(storage, createRandom(seed + 1), 0.01);
   const history = new History(random);
   let nowMs = START_MS;
   const now = (): number => nowMs;
