@@ -16,6 +16,7 @@ import type { DocumentKey } from "@yarrow/protocol";
 import { keyOf } from "./archive-row.ts";
 import type { ArchiveRow } from "./archive-row.ts";
 import { DamagedObjectError } from "./object-errors.ts";
+import { checksumOf } from "../store/damage/checksum.ts";
 
 export interface Block {
   /** The key of the block's first row. The previous block may end with rows of the same document. */
@@ -57,7 +58,7 @@ export function encodeObject(rows: readonly ArchiveRow[]): Uint8Array {
     parts.push(block);
     encoding.writeUint8Array(blocks, Buffer.from(rows[from]!.key, "hex"));
     encoding.writeVarUint(blocks, block.length);
-    encoding.writeUint32(blocks, zlib.crc32(block));
+    encoding.writeUint32(blocks, checksumOf(block, 0));
     from = to;
   }
   const head = encoding.createEncoder();
@@ -66,7 +67,7 @@ export function encodeObject(rows: readonly ArchiveRow[]): Uint8Array {
   const index = Buffer.concat([encoding.toUint8Array(head), encoding.toUint8Array(blocks)]);
   const trailer = Buffer.alloc(TRAILER_BYTES);
   trailer.writeUInt32LE(index.length, 0);
-  trailer.writeUInt32LE(zlib.crc32(index), 4);
+  trailer.writeUInt32LE(checksumOf(index, 0), 4);
   trailer.write(MAGIC, 8, "latin1");
   return Buffer.concat([...parts, index, trailer]);
 }
@@ -96,7 +97,7 @@ export function readIndex(object: string, bytes: number, end: Uint8Array): Objec
   if (length + TRAILER_BYTES > bytes) throw new DamagedObjectError(object, "its index is larger than the object");
   if (length > at) return length + TRAILER_BYTES;
   const index = tail.subarray(at - length, at);
-  if (zlib.crc32(index) !== tail.readUInt32LE(at + 4))
+  if (checksumOf(index, 0) !== tail.readUInt32LE(at + 4))
     throw new DamagedObjectError(object, "its index has a wrong checksum");
   const decoder = decoding.createDecoder(index);
   const rows = decoding.readVarUint(decoder);
@@ -116,7 +117,7 @@ export function readIndex(object: string, bytes: number, end: Uint8Array): Objec
  * memory. Errors: YARROW_ARCHIVE_DAMAGED.
  */
 export function readBlock(object: string, block: Block, bytes: Uint8Array): PackedRows {
-  if (zlib.crc32(bytes) !== block.checksum) {
+  if (checksumOf(bytes, 0) !== block.checksum) {
     throw new DamagedObjectError(object, `bytes ${block.from} to ${block.to} have a wrong checksum`);
   }
   return () => decodeBlock(zlib.brotliDecompressSync(bytes));

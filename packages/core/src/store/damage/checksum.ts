@@ -21,6 +21,9 @@ export function mixSeed(seed: number, value: number): number {
 
 /** The 32-bit checksum of the bytes, seeded with the identity of their row. */
 export function checksumOf(bytes: Uint8Array, seed: number): number {
+  // A short array has no buffer until one is asked for. If Node.js 26 has to make it inside `crc32`, that allocation can
+  // start a garbage collection which aborts the process.
+  void bytes.buffer;
   return zlib.crc32(bytes, seed >>> 0);
 }
 
