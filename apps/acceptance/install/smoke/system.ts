@@ -50,7 +50,7 @@ export class System {
     mkdirSync(this.#env["WINEPREFIX"]!);
     // Otherwise Wine's server and services would stop and start again between commands.
     await succeed(this.#spawn(["wineserver", "--persistent=60"]));
-    // Wine 8 claims to be Windows 7, on which Node.js refuses to start.
+    // Node.js refuses to start if Wine claims to be an older Windows.
     await succeed(this.#spawn(["wine", "winecfg", "-v", "win10"]));
   }
 
@@ -72,7 +72,7 @@ export class System {
   }
 
   #spawn([command = "", ...args]: readonly string[]): Program {
-    // Output goes to files, because Node.js under Wine 8 cannot write to a Unix pipe.
+    // Output goes to files, because Node.js under Wine may be unable to write to a Unix pipe.
     const [out, err] = ["out", "err"].map((kind) => join(this.#logs, `${this.#programs.length}.${kind}`));
     const outputs = [openSync(out!, "w"), openSync(err!, "w")];
     const child = spawn(command, args, { cwd: this.#folder, env: this.#env, stdio: ["ignore", ...outputs] });

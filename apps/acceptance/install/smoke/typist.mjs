@@ -1,6 +1,6 @@
 /**
  * Types at the given peer as a page does, until it is killed. It prints each word once the peer has saved it and a stock
- * provider has received it. It cannot run under Wine 8, where Node's WebSocket fails to turn on TCP keep-alive.
+ * provider has received it. It does not run under Wine, where Node's WebSocket may fail to turn on TCP keep-alive.
  */
 import { once } from "node:events";
 import { writeSync } from "node:fs";

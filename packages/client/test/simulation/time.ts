@@ -20,7 +20,7 @@ let nowMs = 0;
 /** The next timer is the last one. */
 let queue: Timer[] = [];
 /** The calls for a whole file that are under way. Node.js does not list those among its active requests. */
-let wholeFileCalls = 0;
+const wholeFileCalls = new Set();
 
 class Timer {
   dueMs = 0;
@@ -79,7 +79,7 @@ export async function runInVirtualTime(task, afterTimer) {
   result.catch(() => {});
   for (let count = 0; count < TIMERS_MAX; count++) {
     await realTurn();
-    while (wholeFileCalls > 0 || process._getActiveRequests().length > 0) await realPause(1);
+    while (wholeFileCalls.size > 0 || process._getActiveRequests().length > 0) await realPause(1);
     if (hasEnded) return result;
     afterTimer();
     const [timer] = queue.splice(
@@ -133,8 +133,9 @@ AbortSignal.timeout = (ms) => {
 for (const name of ["readFile", "writeFile", "appendFile"]) {
   const call = files[name];
   files[name] = (...values) => {
-    wholeFileCalls++;
-    return call(...values).finally(() => wholeFileCalls--);
+    const result = call(...values);
+    wholeFileCalls.add(result);
+    return result.finally(() => wholeFileCalls.delete(result));
   };
 }
 Date.now = () => START_MS + nowMs;
