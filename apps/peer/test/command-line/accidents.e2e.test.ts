@@ -186,6 +186,9 @@ async function atPeer(row, scene, start) {
   const command = start([...row.words(scene), "--url", url, "--admin-token", peer.token]);
   command.read();
   const outcome = await command.ended;
+  // A peer that has died would pass for one that refuses.
+  const { child, stderr } = peer.running;
+  expect([child.exitCode, child.signalCode], stderr).toEqual([null, null]);
   if (row === ROWS.demote) await peer.ask("PUT", "/role?role=writer");
   return outcome;
 }
