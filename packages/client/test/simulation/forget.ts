@@ -40,8 +40,8 @@ function checkForgotten(world, device, prefix, unsent): void {
   const mayStay = (name) => !name.startsWith(prefix) || unsent.some((item) => item.name === name);
   // A rename takes words to other names.
   const allNames = [...NAMES, ...world.renameTargets];
-  // A document that has followed its rename out of the prefix may keep all that it has.
-  for (const word of device.storedWords(allNames.filter((name) => !name.startsWith(prefix)))) {
+  // A document that is unsent or outside the prefix keeps all that it has, also from before it followed a rename.
+  for (const word of device.storedWords(allNames.filter(mayStay))) {
     const { name } = ledger.changeOf(word);
     const names = [name, ...allNames.filter((other) => ledger.known(device, other).has(word))];
     if (!names.some(mayStay)) world.report("unforgotten", name, `the store of ${device.user} still has ${word}`);

@@ -259,6 +259,13 @@ export const SCENES = {
     "delete",
     ["move", { site: 1, pauseMs: 15_000 }],
   ],
+  "a prefix is forgotten after refused typing has followed a rename within it": [
+    "officePatch",
+    "openDocument",
+    "typeMistake",
+    ["rename", { target: NAMES[1], pauseMs: 15_000 }],
+    "forget",
+  ],
   "a draft is deleted and created again beside its document": [
     "open",
     "offline",
