@@ -443,10 +443,12 @@ export class Reconciler {
     if (round.isComplete) {
       // A stream does not say what it left out, but the number of documents shows it.
       if (round.streamed) round.untold += Math.max(0, round.theirDocuments - this.#parts.tree.documents);
-      if (round.untold > 0 && !state.isStuck) this.#raiseAlarm(state);
       state.link.comparedAt = round.startedAt;
       this.#parts.lag.verified(state.link, round.mark, now);
-      this.#parts.filling.held(state.link, round.startedAt);
+      // A lost document is left out until its peer has marked it, and a new peer must not take it for an absent one.
+      // So the first such round ends no wait. The second does, because a document that has failed never arrives.
+      if (round.untold > 0 && !state.isStuck) this.#raiseAlarm(state);
+      else this.#parts.filling.held(state.link, round.startedAt);
     }
     round.phase = "verify";
     this.#keepWaiting(state, round, now);

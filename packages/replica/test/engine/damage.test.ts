@@ -1,9 +1,10 @@
 /** Flipped bits on the disk: what survives is served, what is lost comes back from others. */
 import { describe, expect, it } from "vitest";
 import { LONG } from "@yarrow/testing/rounds";
-import type { MemoryStore } from "../../src/memory/memory-store.ts";
+import { MemoryStore } from "../../src/memory/memory-store.ts";
+import { isLost } from "../../src/quarantine/lost.ts";
 import type { Peer } from "./cluster.ts";
-import { Cluster, Editor, textOf } from "./cluster.ts";
+import { Cluster, Editor, peerIdOf, textOf } from "./cluster.ts";
 
 const LINES = 20;
 const line = (i: number): string => `line ${i} ${"-".repeat(60)} `;
@@ -264,4 +265,39 @@ it("[INC20] damage to a document that is never opened is found within a day, and
   expect(again.facts("quarantined")).toMatchObject([{ name: "n" }]);
   expect(again.store.counts().quarantined).toBe(0);
   expect(textOf(again, "n", cluster.now)).toBe(WHOLE);
+});
+
+describe("a new peer whose source has lost a document", () => {
+  /** Returns the row that the new peer had of that document when it ended its initial sync. */
+  function rowAtEndOfSync(role) {
+    const { cluster, a } = peers(true);
+    for (const sequence of rowsOf(a.store)) a.store.damage.log(sequence);
+    cluster.remove(a);
+    const source = cluster.add({ store: a.store, config: CONFIG, role });
+    const store = new MemoryStore({ peerId: peerIdOf(99) });
+    store.transaction(() => store.writePhase("filling"));
+    let row;
+    const writePhase = store.writePhase.bind(store);
+    store.writePhase = (phase) => {
+      row = store.readDocument("n");
+      writePhase(phase);
+    };
+    // On this line, the mark of the loss arrives after the answer that leaves the document out.
+    cluster.latencyMs = 5;
+    cluster.bytesPerSecond = 10_000;
+    const added = cluster.add({ store, peers: [source.url], config: CONFIG, role });
+    cluster.run(20_000);
+    expect(added.facts("filled")).toMatchObject([{ because: "equal" }]);
+    expect(textOf(added, "other", cluster.now)).toBe("untouched");
+    return row;
+  }
+
+  it("[FIL1] knows of the loss before it serves", () => {
+    const row = rowAtEndOfSync("writer");
+    expect(row && isLost(row)).toBe(true);
+  });
+
+  it("[FIL1] serves without the document if its source is a follower, which cannot mark the loss", () => {
+    expect(rowAtEndOfSync("follower")).toBeUndefined();
+  });
 });
