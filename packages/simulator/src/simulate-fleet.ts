@@ -93,7 +93,9 @@ class Fleet {
     cluster.runUntil(() => this.#leaving.size === 0, 2 * DEADLINE_MS);
     if (faultMs === 0 && this.report.failed > failed) violated("hand-over", "a close failed in a healthy cluster");
     cluster.run(faultMs);
-    this.#awaitReady(() => added.every(isReady));
+    const areReady = (): boolean => this.#instances().every((peer) => old.includes(peer) || isReady(peer));
+    if (!cluster.runUntil(areReady, HEAL_MS) && this.#awaitsGonePeer(peers)) this.#restartWithCurrentAddresses();
+    this.#awaitReady(areReady);
   }
 
   /** Kills one instance or all. They start together on their disks after the others have gone on writing. */
@@ -154,6 +156,22 @@ class Fleet {
 
   #instances(): SimulatedPeer[] {
     return this.#cluster.peers.filter(({ settings }) => settings.ephemeral);
+  }
+
+  /** Whether no peer is ready, and one of the addresses will never answer. The instances must then wait (EPH10). */
+  #awaitsGonePeer(addresses: readonly string[]): boolean {
+    const { peers } = this.#cluster;
+    return !peers.some(isReady) && addresses.some((url) => !peers.some(({ settings }) => settings.url === url));
+  }
+
+  /** The remedy that the manual gives for that wait. */
+  #restartWithCurrentAddresses(): void {
+    const cluster = this.#cluster;
+    const instances = this.#instances();
+    const peers = cluster.peers.map(({ settings }) => settings.url);
+    for (const peer of instances) cluster.removePeer(peer);
+    const restarted = instances.map(({ settings, disk }) => cluster.addPeer({ ...settings, peers }, disk));
+    for (const peer of restarted) checkArrival(cluster, peer);
   }
 
   /** Sometimes for longer than any wait that has a limit. */

@@ -8,6 +8,10 @@ test.each([1, 3, 4])("[EPH4] destroying a disk after its hand-over loses nothing
   expect(simulateFleet({ seed }).handedOver).toBeGreaterThan(0);
 });
 
+test("[EPH10] instances that wait for a peer that is gone become ready without its address", LONG, () => {
+  expect(simulateFleet({ seed: 8271954 }).failed).toBeGreaterThan(0);
+});
+
 test("[EPH5] the simulation finds two instances that confirm each other while both leave", LONG, async () => {
   const bugs = PLANTED_BUGS.filter(({ name }) => name === "leaving-peer-confirms");
   expect(await runPlanted({ bugs, seed: 3, seeds: 8, workers: 1 })).toMatchObject([{ caughtBy: "hand-over" }]);
