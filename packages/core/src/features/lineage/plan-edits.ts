@@ -2,7 +2,7 @@
  * Rescues this peer's last state of each ended incarnation. It is merged into the document's new names. Where a
  * deletion or the rename of another document ended it instead, without having seen all of it, it is kept as a version.
  */
-import { deletionOf, equalBytes, isAlive, writtenIncarnation } from "@yarrow/protocol";
+import { deletionOf, equalBytes, isAlive, toHex, writtenIncarnation } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { MERGED_LIMITS, compactUpdates, compareNames, contributionOf, encodeCopy } from "@yarrow/replica";
 import { endingOf, isFenceFull, originMark, readEnded, scanUpdate, separateWaiting, wasSeen } from "@yarrow/replica";
@@ -11,9 +11,10 @@ import { incarnationOf, readAlive } from "../../documents/reader.ts";
 import { begunRecord, fenceOf, renamedRecords } from "../../companions/records.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
 import type { StateWrite } from "../../documents/writer.ts";
+import { removalOf } from "../versions/removal.ts";
 import type { Destinations } from "./destinations.ts";
 import { ownIdentity } from "./identity.ts";
-import { keep } from "./keep.ts";
+import { keep, keptId } from "./keep.ts";
 import type { UnseenState } from "./keep.ts";
 import { joinCopies } from "./plan-origins.ts";
 import { isFull } from "./planning.ts";
@@ -62,6 +63,7 @@ function rescue(
 ): void {
   const { store, plan } = planning;
   const { found, isIncomplete, cycle } = destinations;
+  const plannedBefore = plan.writes.length;
   for (const destination of found) {
     const fence = fenceOf(store.readDocument(destination.name));
     if (destination.isAlive) forward(planning, last, destination);
@@ -69,7 +71,11 @@ function rescue(
     else if (!isSeen || isMarked(fence, destination.incarnation)) keep(planning, last, destination);
   }
   if (cycle !== undefined) return revive(planning, last, cycle);
-  if (!isIncomplete) return;
+  if (!isIncomplete) {
+    const hasArrived = found.length > 0 && found.every((one) => one.isAlive) && plan.writes.length === plannedBefore;
+    if (hasArrived) removeKept(planning, last, found);
+    return;
+  }
   plan.waits = true;
   if (isSeen || found.length > 0) return;
   if (isOverdue) keep(planning, last, last);
@@ -81,6 +87,15 @@ function forward({ store, plan }: Planning, last: LastState, { name, incarnation
   if (missing === undefined) return;
   plan.writes.push({ name, incarnation, ...missing });
   plan.atRisk = `they cannot be written to its new name, ${JSON.stringify(name)}`;
+}
+
+/**
+ * A deletion that arrives before a concurrent rename makes this peer keep its state. Once every new name has that state,
+ * the version would list visible text as a conflict, and restoring it would double that text.
+ */
+function removeKept({ store, plan }: Planning, last: LastState, targets: readonly NamedIncarnation[]): void {
+  const id = keptId(last.incarnation, toHex(last.fingerprint));
+  for (const { name } of [last, ...targets]) plan.writes.push(...removalOf(store, name, id));
 }
 
 /** Whether the state went to a new name before another document's origin arrived and put its identity in doubt. */

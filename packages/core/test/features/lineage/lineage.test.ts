@@ -258,6 +258,29 @@ describe("a deletion", () => {
     await there.rename("full", "other");
   });
 
+  it.each(["before", "after"])(
+    "[LIN3] takes back its conflict when a third site's rename arrives, which came %s the edit",
+    async (order) => {
+      const { here: typist, there: deleter, heal } = await startApart();
+      const renamer = await startPeer({ cluster: "test", authors: true, peers: [typist.url] });
+      if (order === "after") await append(typist, "a", " late", "bob");
+      await synced(typist, renamer);
+      await cut(renamer);
+      if (order === "before") await append(typist, "a", " late", "bob");
+      await renamer.rename("a", "b");
+      await deleter.delete("a");
+      await heal();
+      expect(await typist.conflicts()).toMatchObject([{ name: "a", text: " late" }]);
+      await renamer.pauseLinks(false);
+      await settle(typist, deleter, renamer);
+      for (const peer of [typist, deleter, renamer]) {
+        expect(await textOf(peer, "b")).toBe("base late");
+        expect(await peer.conflicts()).toEqual([]);
+        expect(await peer.versions("b")).toEqual([]);
+      }
+    },
+  );
+
   it("[LIN3] keeps nothing if the other site had less, or had only deleted text", async () => {
     const { here, there, heal } = await startApart({}, (peer) => append(peer, "witness", "x"));
     await edit(there, "a", (body) => body.delete(0, 1));
