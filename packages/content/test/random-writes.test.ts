@@ -138,9 +138,11 @@ function play(editor, kinds, hasTable, seed) {
   try {
     write(doc, markdown, { ...options, base });
   } catch (error) {
-    // Dropping a sentence rewords its block, so EDT19 rejects the write if it also moves the rest.
-    const isDropped = (id) => !story.sentences.some((sentence) => sentence.id === id);
-    const isReworded = typedBlocks.some((ids) => ids.some(isDropped) && !ids.every(isDropped));
+    // EDT19 rejects a write that moves and rewords a block with typing. Dropping a sentence rewords its block too.
+    const wordsOf = (sentences, id) => sentences.find((sentence) => sentence.id === id)?.words.join();
+    const isDropped = (id) => wordsOf(story.sentences, id) === undefined;
+    const isChanged = (id) => wordsOf(story.sentences, id) !== wordsOf(before, id);
+    const isReworded = typedBlocks.some((ids) => ids.some(isChanged) && !ids.every(isDropped));
     if (isReworded && error.message.includes("both moves and rewords")) return;
     throw error;
   }

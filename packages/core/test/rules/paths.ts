@@ -146,7 +146,7 @@ export const PATHS = [
     call(`PUT /documents/${name}?root=title`, item, "text/plain"),
   ),
   path("PUT /documents/{name}", "Markdown", {}, ({ call, name, item }) =>
-    call(`PUT /documents/${name}?root=default`, item, "text/markdown"),
+    call(`PUT /documents/${name}?root=page`, item, "text/markdown"),
   ),
   path("PATCH /documents/{name}", "patch", {}, ({ call, name, key, item }) =>
     call(`PATCH /documents/${name}?root=data`, { [key]: item }),
