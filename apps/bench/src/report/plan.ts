@@ -124,7 +124,4 @@ export const PLAN = [
 export type ResultName = (typeof PLAN)[number]["name"];
 
 /** By the commit of a published run: which of its results were repeated, and which fixes came after it. */
-export const REMARKS: Readonly<Record<string, string>> = {
-  "2cebeb93bc3a": `The result for [large and old documents](#large-and-old-documents) was repeated with the same product,
-    because the workload had described one failure wrongly.`,
-};
+export const REMARKS: Readonly<Record<string, string>> = {};
