@@ -3,7 +3,7 @@ import { runAwkward } from "../src/workloads/awkward/awkward.ts";
 import { silent } from "../src/output/progress.ts";
 
 it("measures the chosen operations at both sizes", async () => {
-  const operations = ["type", "records"];
+  const operations = ["type", "records", "write"];
   const { tables, notes } = await runAwkward({
     documents: ["table"],
     operations,

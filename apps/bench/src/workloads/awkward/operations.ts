@@ -132,7 +132,7 @@ async function visit(peer: MeasuredPeer, copy?: Sample, edit?: Uint8Array): Prom
 async function rewrite({ peer, sample }: Scene, hasBase: boolean): Promise<Cost> {
   const { body, headers } = await peer.ask(`GET ${PATH}?format=${sample.kind === "xml" ? "markdown" : "text"}`);
   const changed = String(body).replace(LANDMARK, `${LANDMARK} rewritten`);
-  const query = hasBase ? `?base=${encodeURIComponent(headers.get("yarrow-base")!)}` : "";
+  const query = hasBase ? `?base=${encodeURIComponent(headers.get("yarrow-base")!)}` : "?overwrite=true";
   if (hasBase) await peer.ask(`POST ${PATH}`, sample.edit());
   return peer.measure(() => peer.ask(`PUT ${PATH}${query}`, changed, TYPES[sample.kind]));
 }
