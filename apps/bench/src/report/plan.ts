@@ -124,4 +124,8 @@ export const PLAN = [
 export type ResultName = (typeof PLAN)[number]["name"];
 
 /** By the commit of a published run: which of its results were repeated, and which fixes came after it. */
-export const REMARKS: Readonly<Record<string, string>> = {};
+export const REMARKS: Readonly<Record<string, string>> = {
+  "502e5413737c": `The result for [large and old documents](#large-and-old-documents) was repeated with the same product,
+    because the workload had sent one write in a form that is refused. The restore that ran out of memory in that result had
+    succeeded in the first run.`,
+};
