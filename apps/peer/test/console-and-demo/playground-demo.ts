@@ -106,7 +106,7 @@ export async function allEqual(
   return fingerprint;
 }
 
-async function fingerprintTold(ready: DemoReady, peer: string, document: string): Promise<string> {
+export async function fingerprintTold(ready: DemoReady, peer: string, document: string): Promise<string> {
   const answer = await fetch(`${ready.playground}/api/peers/${peer}/documents/${document}`);
   const report = (await answer.json()) as { fingerprint?: string };
   return report.fingerprint ?? `none told by ${peer}`;

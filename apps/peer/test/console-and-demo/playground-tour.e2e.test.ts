@@ -42,7 +42,7 @@ test("a killed process is shown offline, the others go on, and what was typed th
     mood: "incomplete",
     words: "A and C are equal. B is offline. Saved edits are still on disk.",
   });
-  expect((await tab.prints("A")).document).toBe((await tab.prints("C")).document);
+  await expectSoon(async () => (await tab.prints("A")).document === (await tab.prints("C")).document).toBe(true);
   await tab.picture("5-killed");
 
   const address = (url: string) => url.replace(/^\w+:\/\//, "");

@@ -4,7 +4,17 @@
  */
 import { describe, expect, test } from "vitest";
 import { LONG } from "@yarrow/testing/rounds";
-import { allEqual, demo, expectSoon, oneText, openTab, PEERS, textOnDisk, usePlayground } from "./playground-demo.ts";
+import {
+  allEqual,
+  demo,
+  expectSoon,
+  fingerprintTold,
+  oneText,
+  openTab,
+  PEERS,
+  textOnDisk,
+  usePlayground,
+} from "./playground-demo.ts";
 
 usePlayground();
 
@@ -65,12 +75,14 @@ describe("one tab with three editors", () => {
       expect(await tab.text("A")).toBe(`${before}A and C have cheese. `);
       expect(await tab.text("C")).toBe(await tab.text("A"));
       expect(await tab.text("B")).toBe(`${before}Only B has butter. `);
-      // Each peer is asked on its own, so what the page shows of two of them is of two moments.
-      await expectSoon(async () => (await tab.prints("A")).set === (await tab.prints("C")).set).toBe(true);
-      const [printA, printB, printC] = await Promise.all(PEERS.map((peer) => tab.prints(peer)));
-      expect(printA).toEqual(printC);
-      expect(printB?.document).not.toBe(printA?.document);
-      expect(printB?.set).not.toBe(printA?.set);
+      // The page asks each peer on its own, so it can still show two equal fingerprints that are both out of date.
+      await expectSoon(async () => {
+        const [shownA, shownB, shownC] = await Promise.all(PEERS.map((peer) => tab.prints(peer)));
+        const told = await Promise.all(PEERS.map((peer) => fingerprintTold(demo, peer, "cut-and-heal")));
+        expect([shownA, shownB, shownC].map(({ document }) => document)).toEqual(told);
+        expect(shownA).toEqual(shownC);
+        return { isSameDocument: shownB.document === shownA.document, isSameSet: shownB.set === shownA.set };
+      }).toEqual({ isSameDocument: false, isSameSet: false });
       await tab.picture("3-cut-and-different");
 
       await tab.setCut("B", false);
