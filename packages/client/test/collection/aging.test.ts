@@ -1,6 +1,6 @@
 /** A store that remembers many lists: what its use costs, how they expire, and how two releases share it. */
 import * as fc from "fast-check";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { LONG } from "@yarrow/testing/rounds";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 import { engineOf } from "../../src/collection/engine/engine.ts";
@@ -175,6 +175,31 @@ describe.each(BACKENDS.slice(0, 2))("%s", (_, create) => {
       expect(await stored(device.peer, "lines/a/1")).toEqual({ ...A, note: "unsent" });
       expect(await device.readOffline(CURRENT, "lines/", A)).toEqual(ALL_OF_A);
       expect((await device.readOffline(PREVIOUS, "lines/", A)).names).toEqual(ALL_OF_A.names);
+    });
+
+    it("[FLT3] its outbox lists a patch that was made while the last saved one was leaving the store", async () => {
+      const device = await startShop(create());
+      const page = device.openPage(CURRENT);
+      const lines = await page.open("lines/");
+      const { entries, journal } = engineOf(page.client).offline;
+      const fold = entries.fold.bind(entries);
+      const closed = Promise.withResolvers();
+      const folding = vi.spyOn(entries, "fold").mockImplementation(async (changes) => {
+        const delta = await fold(changes);
+        if (delta.entries.get("lines/a/1")?.pending.calls.length !== 0) return delta;
+        folding.mockRestore();
+        await lines.patch("lines/a/2", { note: "unsent" });
+        // The page leaves at the end of this fold, before the next one.
+        vi.spyOn(journal, "remove").mockImplementationOnce(async () => closed.resolve(page.client.close()));
+        return delta;
+      });
+      await lines.patch("lines/a/1", { note: "saved" });
+      await closed.promise;
+
+      const box = PREVIOUS.outbox(device.openPage(PREVIOUS).client);
+      await expect.poll(() => box.state.loaded).toBe(true);
+      expect(await stored(device.peer, "lines/a/2")).toEqual(A);
+      expect(box.state).toMatchObject({ saved: false, items: [{ name: "", error: { code: "storage" } }] });
     });
 
     it("[COL99] its expiry spares a selection", async () => {
