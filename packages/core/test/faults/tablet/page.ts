@@ -14,7 +14,8 @@ export function startPage(yarrow, { id, peers }) {
   const jobs = () => hold("jobs/", () => yarrow.collection(client, "jobs/"));
   const report = () => {
     const { saved, loaded, items } = box.state;
-    if (saved || loaded) void claim(id, [...words], saved ? [] : items.map(({ kind, name }) => ({ kind, name })));
+    const listed = saved ? [] : items.map(({ kind, name, error }) => ({ kind, name, code: error?.code }));
+    if (saved || loaded) void claim(id, [...words], listed);
   };
   box.subscribe(report);
   const did = (word) => {
