@@ -162,7 +162,9 @@ class Run {
       const { documents, root } = await this.#restore(this.#location.directUrl, space);
       expect(documents).toEqual(await this.#sites.all[0].call("documents", space));
       expect(root).toBe(roots[index]);
-      expect(await verifyArchive(this.#location.directUrl, { space })).toMatchObject({ bad: [], gaps: [] });
+      const report = await verifyArchive(this.#location.directUrl, { space });
+      // The reporter prints a message at once, but a diff only at the end of the whole run.
+      expect(report, `verify reported ${JSON.stringify({ space, ...report })}`).toMatchObject({ bad: [], gaps: [] });
     }
   }
 
