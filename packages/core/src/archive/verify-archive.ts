@@ -1,7 +1,7 @@
 /** Archive verification: checks the checksums of every object, and that no object is missing. */
 import type { Report } from "../backup/progress.ts";
 import { ArchiveReader } from "./archive-reader.ts";
-import { readBase } from "./contents.ts";
+import { listAbout, readBase } from "./contents.ts";
 import type { Contents, Piece } from "./contents.ts";
 import { describeMissing, takeInventory } from "./find-missing.ts";
 import type { HistoryGap } from "./manifest.ts";
@@ -29,7 +29,9 @@ export interface VerifiedArchive {
 export async function verifyArchive({ url, isExpected }: VerifyArchive, report: Report): Promise<VerifiedArchive> {
   report.begin("rows");
   const { storage, contents } = await openArchive(url, report, isExpected);
-  const bad = new Map(missingMarkers(contents));
+  // A folder's listing can miss both the marker that retention removes and the one that replaces it.
+  const about = contents.sinceMs === undefined ? await listAbout(storage) : contents;
+  const bad = new Map(missingMarkers(about));
   const reader = new ArchiveReader(storage);
   const objects = new Map<string, Pick<Piece, "key" | "bytes">>(contents.log.map((object) => [object.key, object]));
   for (const { key } of contents.bases) {
@@ -54,7 +56,7 @@ export async function verifyArchive({ url, isExpected }: VerifyArchive, report: 
   return { objects: objects.size, bytes, rows, bad: [...bad].map(([key, detail]) => ({ key, detail })), gaps };
 }
 
-function* missingMarkers({ clusterId, sinceMs }: Contents): Generator<[string, string]> {
+function* missingMarkers({ clusterId, sinceMs }: Pick<Contents, "clusterId" | "sinceMs">): Generator<[string, string]> {
   if (clusterId === undefined) yield ["about/cluster", "the cluster marker (about/cluster-ID) is missing"];
   if (sinceMs !== undefined) return;
   yield [

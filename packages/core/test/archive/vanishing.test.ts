@@ -14,7 +14,7 @@ import { restoreArchive } from "../../src/archive/restore-archive.ts";
 import { showArchived } from "../../src/archive/show-archived.ts";
 import { verifyArchive } from "../../src/archive/verify-archive.ts";
 import { temporaryFolder } from "../peers.ts";
-import { AgingArchive, save, signal } from "./aging-archive.ts";
+import { AgingArchive, DAY_MS, HOUR_MS, save, signal } from "./aging-archive.ts";
 import { MemoryStore } from "./memory-store.ts";
 import { startS3Double } from "./object-store/s3-double.ts";
 import { unheardReport } from "./unheard-report.ts";
@@ -111,6 +111,30 @@ it("[ARC320] a listing is whole at whichever request its folder is unmounted", a
     [served, goneAfter, isBack] = [0, after, false];
     expect(await READERS.listing(url, () => (isBack = true)), `after ${after} requests`).toBe(NAMES.length);
   }
+});
+
+it("[ARC70] a verification finds the marker of the earliest time, although retention replaces it meanwhile", async () => {
+  const real = await archiveOf(NAMES, "one");
+  const archive = new AgingArchive(real);
+  const maintenance = archive.maintenance({ keepMs: DAY_MS, clusterId: CLUSTER_ID });
+  archive.nowMs += HOUR_MS;
+  await archive.upload(save(new Y.Doc(), "later"));
+  archive.nowMs += 4 * HOUR_MS;
+  await maintenance.turn(signal);
+  archive.nowMs += 2 * DAY_MS;
+  let retention;
+  // As a folder does, the store reads the names first, and leaves out those that are gone when it comes to them.
+  const store = Object.assign(Object.create(real), {
+    async *list(...request) {
+      for await (const entry of real.list(...request)) {
+        if (entry.key.startsWith("about/")) await (retention ??= maintenance.turn(signal));
+        yield entry;
+      }
+    },
+  });
+  const url = await redirect("folder", () => store);
+  expect(await verifyArchive({ url }, unheardReport())).toMatchObject({ bad: [], gaps: [] });
+  expect(await archive.list("log/")).toEqual([]);
 });
 
 it("[ARC320] a restore fails if the archive does not return, and a read of one document does not wait", async () => {
