@@ -7,6 +7,8 @@
  *    archive and uploaded the difference (a backfill), `verify` and `restore` report it.
  * 2. Only a backfill that began after the loss was found counts as its repair.
  * 3. A manifest is deleted only after the one that includes it has been written.
+ * 4. A merged object stays retired for a while after its deletion. Another peer may have listed it just before, and be
+ *    about to name it in a base or a manifest. Without the retirement, that name would count as a loss.
  */
 import type { ClusterId } from "@yarrow/protocol";
 import { performance } from "../base/time/performance.ts";
@@ -16,8 +18,8 @@ import { takeInventory } from "./find-missing.ts";
 import type { Inventory, MissingObject } from "./find-missing.ts";
 import { MERGED_AFTER_MS, REPLACED_KEPT_MS } from "./keys.ts";
 import type { KeyMaker } from "./keys.ts";
-import { joinGaps, writeManifest } from "./manifest.ts";
-import type { Manifest } from "./manifest.ts";
+import { joinGaps, listManifests, writeManifest } from "./manifest.ts";
+import type { Manifest, Manifests } from "./manifest.ts";
 import type { ObjectStore } from "./object-store/object-store.ts";
 
 /** Time between audits while the peer writes objects, and while it is idle. Lower: more requests. */
@@ -31,6 +33,12 @@ const FULL_AUDIT_MS = 6 * 3_600_000;
  */
 const RECORD_BURST = 10;
 const RECORD_INTERVAL_MS = 30_000;
+
+/**
+ * How long an object stays retired after nothing lists or names it any more (invariant 4). Work that is slower than this
+ * must look at the archive again before it names objects. Higher: larger manifests.
+ */
+const RETIRED_KEPT_MS = 5 * 60_000;
 
 /** The number of new objects that are remembered until the next audit. */
 const UNSEEN_MAX = 1_000;
@@ -49,13 +57,15 @@ interface Moment {
   readonly wallMs: number;
 }
 
-/** All times in this class, except moments, are on the performance clock. */
+/** Times in this class are on the performance clock, except moments and those that come from `now`. */
 export class Audit {
   readonly #parts: AuditParts;
   /** Objects that this peer wrote and no manifest names yet, with the time of writing. */
   readonly #unrecorded = new Map<string, Moment>();
   /** Objects that this peer wrote and no audit has seen yet, with the time of writing. */
   readonly #unseen = new Map<string, Moment>();
+  /** Retired objects that nothing listed or named at the last audit, with the time at which an audit first found that. */
+  #unnamedSinceMs: ReadonlyMap<string, number> = new Map();
   /** The objects of the latest state at the last audit. Undefined if only the next audit can tell. */
   #needed: readonly string[] | undefined;
   #auditedAt = -Infinity;
@@ -118,17 +128,22 @@ export class Audit {
   async run(repaired: ReadonlySet<string>, signal: AbortSignal): Promise<readonly MissingObject[]> {
     const { storage, keys, clusterId, now } = this.#parts;
     const startedAt = performance.now();
+    const startedMs = now();
     if (this.#unrecorded.size > 0) await this.record(signal);
     const allBases = startedAt - this.#fullyAuditedAt >= FULL_AUDIT_MS;
     const inventory = await this.#takeInventory(allBases, signal);
     const { manifests, missing } = inventory;
-    const manifest = { ...nextManifest(inventory, repaired, now()), clusterId };
+    const forgotten = this.#forgetRetired(inventory, startedMs);
+    const next = nextManifest(inventory, repaired, forgotten, now());
+    // An overtaken audit records only its findings. The objects that it has listed may be merged and forgotten by now.
+    const isOvertaken = await this.#isOvertaken(manifests, startedMs, signal);
+    const manifest = isOvertaken ? { ...next, objects: [], replaces: [] } : { ...next, clusterId };
     const isCurrent =
       manifests.clusterId !== undefined &&
       manifests.replaces.length === 1 &&
       now() - manifests.writtenMs < FULL_AUDIT_MS &&
       (["objects", "retired", "lost", "gaps"] as const).every(
-        (part) => JSON.stringify(manifest[part]) === JSON.stringify(manifests[part]),
+        (part) => JSON.stringify(next[part]) === JSON.stringify(manifests[part]),
       );
     if (!isCurrent) await writeManifest(storage, keys, manifest, signal);
     // An empty object in place of each lost piece makes its bases readable again, which the backfill needs.
@@ -138,12 +153,30 @@ export class Audit {
       }
     }
     // Credentials may lack the right to delete. That costs only space, and maintenance reports it.
-    if (!isCurrent) await storage.remove(manifests.replaces, signal).catch(() => undefined);
-    this.#needed = [...manifest.objects, ...inventory.pieces];
+    if (!isCurrent) await storage.remove(manifest.replaces, signal).catch(() => undefined);
+    this.#needed = [...next.objects, ...inventory.pieces];
     this.#auditedAt = startedAt;
     if (allBases) this.#fullyAuditedAt = startedAt;
     this.#isBusy = this.#unrecorded.size > 0;
     return missing.filter(({ key }) => !repaired.has(key));
+  }
+
+  /** Whether this audit is slow, and another has replaced manifests that it has read. */
+  async #isOvertaken({ replaces }: Manifests, startedMs: number, signal: AbortSignal): Promise<boolean> {
+    if (this.#parts.now() - startedMs < RETIRED_KEPT_MS) return false;
+    const listed = new Set(await listManifests(this.#parts.storage, signal));
+    return replaces.some((key) => !listed.has(key));
+  }
+
+  /** Returns the retired objects that the next manifest leaves out (invariant 4). */
+  #forgetRetired({ manifests, contents, held }: Inventory, startedMs: number): Set<string> {
+    const listed = [...contents.bases, ...contents.log].map(({ key }) => key);
+    const named = new Set([...listed, ...held, ...manifests.objects, ...manifests.lost.map(({ key }) => key)]);
+    const unnamed = manifests.retired.filter((key) => !named.has(key));
+    const nowMs = this.#parts.now();
+    const sinceMs = new Map(unnamed.map((key) => [key, this.#unnamedSinceMs.get(key) ?? nowMs]));
+    this.#unnamedSinceMs = sinceMs;
+    return new Set(unnamed.filter((key) => startedMs - sinceMs.get(key)! >= RETIRED_KEPT_MS));
   }
 
   /** New objects can be lost together with their manifest, as when the store's own disk was away. They are named again. */
@@ -168,14 +201,15 @@ function ageMs({ steadyMs, wallMs }: Moment): number {
 function nextManifest(
   { manifests, contents, held, missing }: Inventory,
   repaired: ReadonlySet<string>,
+  forgotten: ReadonlySet<string>,
   nowMs: number,
 ): Manifest {
   const isSettled = ({ key, untilMs }: MissingObject): boolean => untilMs !== Infinity || repaired.has(key);
   const settled = missing.filter(isSettled);
   const lost = missing.filter((one) => !isSettled(one)).map(({ key, fromMs }) => ({ key, fromMs }));
   const listed = [...contents.bases, ...contents.log].map(({ key }) => key);
-  const named = new Set([...listed, ...held, ...manifests.objects, ...manifests.lost.map(({ key }) => key)]);
-  const retired = new Set([...manifests.retired.filter((key) => named.has(key)), ...settled.map(({ key }) => key)]);
+  const stillRetired = manifests.retired.filter((key) => !forgotten.has(key));
+  const retired = new Set([...stillRetired, ...settled.map(({ key }) => key)]);
   for (const { key } of lost) retired.delete(key);
   const gaps = settled.map(({ fromMs, untilMs }) => ({ fromMs, untilMs: untilMs === Infinity ? nowMs : untilMs }));
   return {

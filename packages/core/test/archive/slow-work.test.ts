@@ -14,7 +14,7 @@ import { ErasureGuard } from "../../src/archive/erasure-guard.ts";
 import { takeInventory } from "../../src/archive/find-missing.ts";
 import { KeyMaker } from "../../src/archive/keys.ts";
 import { Maintenance } from "../../src/archive/maintenance.ts";
-import { writeManifest } from "../../src/archive/manifest.ts";
+import { readManifests, writeManifest } from "../../src/archive/manifest.ts";
 import { removeUnusedPieces } from "../../src/archive/pieces.ts";
 import { readDocument } from "../../src/archive/read-archive.ts";
 import { AgingArchive, DAY_MS, HOUR_MS, save, signal } from "./aging-archive.ts";
@@ -91,14 +91,30 @@ async function auditOf(archive, peer = "dddddddddddd") {
   return { run, losses, written: (key) => audit.written(key), record: () => audit.record(signal) };
 }
 
+/** Runs an audit with two manifests to replace. `meanwhile` runs once, before the first listing of the prefix. */
+async function auditPausing(archive, prefix, meanwhile) {
+  let paused;
+  const storage = Object.assign(Object.create(archive.storage), {
+    async *list(listed, ...rest) {
+      if (listed === prefix) await (paused ??= meanwhile());
+      yield* archive.storage.list(listed, ...rest);
+    },
+  });
+  const now = () => archive.nowMs;
+  const keys = new KeyMaker("eeeeeeeeeeee", "01", now);
+  await writeManifest(storage, keys, {}, signal);
+  return new Audit({ storage, keys, clusterId: "cluster", now }).run(new Set(), signal);
+}
+
 /** Another peer merges the log and removes the merged objects, and an audit drops them from the manifest. */
 async function mergeAndForget(archive, audit) {
   const other = maintenanceOf(archive, { peer: "bbbbbbbbbbbb" });
-  for (let turn = 0; turn < 2; turn++) {
+  for (let turn = 0; turn < 3; turn++) {
     await other.turn(signal);
     await audit.run();
     archive.nowMs += 10 * MINUTE_MS;
   }
+  expect((await readManifests(archive.storage)).retired).toEqual([]);
 }
 
 const WORK = [
@@ -338,6 +354,43 @@ it("[ARC70] objects that another peer merges during a slow base are no loss", as
   await maintenanceOf(archive, { storage, keepMs: 2 * DAY_MS }).turn(signal);
   expect(await listContents(archive.storage)).toMatchObject({ log: { length: 1 }, bases: { length: 1 } });
   expect(await audit.losses()).toEqual([]);
+});
+
+it("[ARC70] merged objects that another peer deletes during a quick base are no loss", async () => {
+  const archive = await archiveWithSecret();
+  const audit = await auditOf(archive);
+  const other = maintenanceOf(archive, { peer: "bbbbbbbbbbbb" });
+  await other.turn(signal);
+  await audit.run();
+  archive.nowMs += 20 * MINUTE_MS;
+  const storage = pausing(archive.storage, "put", "base/", async () => {
+    await other.turn(signal);
+    await audit.run();
+    await audit.run();
+  });
+  await maintenanceOf(archive, { storage, keepMs: 2 * DAY_MS }).turn(signal);
+  expect(await listContents(archive.storage)).toMatchObject({ log: { length: 1 }, bases: { length: 1 } });
+  expect(await audit.losses()).toEqual([]);
+});
+
+it("[ARC70] objects that another peer merges during a slow audit are no loss", async () => {
+  const archive = await archiveWithSecret();
+  const audit = await auditOf(archive);
+  await auditPausing(archive, "about/", () => mergeAndForget(archive, audit));
+  expect(await audit.losses()).toEqual([]);
+});
+
+it("[ARC70] a slow audit records a loss, although another audit has overtaken it", async () => {
+  const archive = await archiveWithSecret();
+  const audit = await auditOf(archive);
+  const [lost] = (await listContents(archive.storage)).log;
+  const missing = await auditPausing(archive, "log/", async () => {
+    archive.nowMs += HOUR_MS;
+    await audit.run();
+    await archive.storage.remove([lost.key]);
+  });
+  expect(missing).toMatchObject([{ key: lost.key }]);
+  expect((await readManifests(archive.storage)).lost).toMatchObject([{ key: lost.key }]);
 });
 
 it("[ARC70] an object that is deleted during a slow base is a loss", async () => {
