@@ -24,7 +24,7 @@ export interface Manifest {
   readonly clusterId?: ClusterId | undefined;
   /** Log objects and bases that must exist. Those that the newest bases list are left out. */
   readonly objects: readonly string[];
-  /** Objects that may be absent, because they were merged or their loss has been dealt with. Overrides the rest. */
+  /** Objects that may be absent, because they were merged or expired, or their loss is dealt with. Overrides the rest. */
   readonly retired: readonly string[];
   /** Missing objects that no peer has made up for yet, each with the earliest time that it affects. */
   readonly lost: readonly { readonly key: string; readonly fromMs: number }[];

@@ -6,6 +6,7 @@
 import { sourcesAt } from "./contents.ts";
 import type { Contents } from "./contents.ts";
 import type { KeyMaker } from "./keys.ts";
+import { writeManifest } from "./manifest.ts";
 import type { ObjectStore } from "./object-store/object-store.ts";
 import { PIECE_KEPT_MS, removeUnusedPieces } from "./pieces.ts";
 
@@ -31,6 +32,8 @@ export async function applyRetention(
   await storage.remove(before, signal);
   // The pieces go first, so that the next turn repeats an interrupted removal.
   const pieces = await removeUnusedPieces(storage, { nowMs, writtenSinceMs: 0, expired: new Set(old) }, signal);
+  // A concurrent base may list these objects, and outlast the bases that show them to have expired.
+  await writeManifest(storage, keys, { retired: old }, signal);
   await storage.remove(old, signal);
   return old.length + before.length + pieces;
 }

@@ -8,7 +8,7 @@ import { afterDoing } from "../../src/archive/archive-erasures.ts";
 import { encodeObject } from "../../src/archive/archive-object.ts";
 import { ArchiveReader } from "../../src/archive/archive-reader.ts";
 import { Audit } from "../../src/archive/audit.ts";
-import { listContents } from "../../src/archive/contents.ts";
+import { listContents, sourcesAt } from "../../src/archive/contents.ts";
 import { eraseFrom } from "../../src/archive/erase-archived.ts";
 import { ErasureGuard } from "../../src/archive/erasure-guard.ts";
 import { takeInventory } from "../../src/archive/find-missing.ts";
@@ -17,6 +17,7 @@ import { Maintenance } from "../../src/archive/maintenance.ts";
 import { readManifests, writeManifest } from "../../src/archive/manifest.ts";
 import { removeUnusedPieces } from "../../src/archive/pieces.ts";
 import { readDocument } from "../../src/archive/read-archive.ts";
+import { writeBase } from "../../src/archive/write-base.ts";
 import { AgingArchive, DAY_MS, HOUR_MS, save, signal } from "./aging-archive.ts";
 import { createRandom } from "./random.ts";
 
@@ -370,6 +371,31 @@ it("[ARC70] merged objects that another peer deletes during a quick base are no 
   });
   await maintenanceOf(archive, { storage, keepMs: 2 * DAY_MS }).turn(signal);
   expect(await listContents(archive.storage)).toMatchObject({ log: { length: 1 }, bases: { length: 1 } });
+  expect(await audit.losses()).toEqual([]);
+});
+
+it("[ARC70] an expired object is no loss, although the only remaining base that lists it is recent", async () => {
+  const archive = await archiveWithSecret();
+  const audit = await auditOf(archive);
+  const maintenance = maintenanceOf(archive, { keepMs: DAY_MS });
+  const listAll = async () => {
+    const contents = await listContents(archive.storage);
+    return { contents, sources: await sourcesAt(archive.storage, contents, Infinity) };
+  };
+  const addBase = ({ contents, sources }) =>
+    writeBase(new ArchiveReader(archive.storage), archive.keys, contents, sources, signal);
+  // This listing of the log ends before an upload, and its listing of the bases finds a base with that upload.
+  const { log } = await listContents(archive.storage);
+  await archive.upload(save(new Y.Doc(), "expires"));
+  await addBase(await listAll());
+  const early = { ...(await listContents(archive.storage)), log };
+  archive.nowMs += 2 * DAY_MS;
+  await archive.upload(save(new Y.Doc(), "stays"));
+  await addBase(await listAll());
+  await maintenance.turn(signal);
+  await addBase({ contents: early, sources: await sourcesAt(archive.storage, early, Infinity) });
+  await maintenance.turn(signal);
+  expect(await listContents(archive.storage)).toMatchObject({ log: { length: 1 }, bases: { length: 2 } });
   expect(await audit.losses()).toEqual([]);
 });
 
