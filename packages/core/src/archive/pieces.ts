@@ -1,6 +1,6 @@
 /**
  * Removes the pieces that no base needs. A base that is being written names its pieces only at its end, however long it
- * takes. They are kept for as long as their writer adds more, and a writer that stalls checks them (`write-base.ts`).
+ * takes. They are kept for as long as their writer adds more, and a writer that stalls gives up (`write-base.ts`).
  */
 import { listBases, listKeys, readBase } from "./contents.ts";
 import { readPieceKey } from "./keys.ts";

@@ -8,9 +8,11 @@ import { encodeBase, listBases, listKeys } from "./contents.ts";
 import type { Base, Contents, Piece, Run, Sources } from "./contents.ts";
 import { ErasureGuard } from "./erasure-guard.ts";
 import type { GuardedJob } from "./erasure-guard.ts";
+import { readBaseKey, readPieceKey } from "./keys.ts";
 import type { KeyMaker } from "./keys.ts";
 import type { ObjectStore } from "./object-store/object-store.ts";
 import { ObjectWriter } from "./object-writer.ts";
+import { PIECE_KEPT_MS } from "./pieces.ts";
 import { keyBefore } from "./read-archive.ts";
 import { ALL_KEYS, PART_BYTES, readUnion } from "./union.ts";
 
@@ -59,6 +61,10 @@ export async function writeBase(
   };
   const newest = [...sources.log, ...contents.bases].reduce((most, { newestMs }) => Math.max(most, newestMs), 0);
   const key = keys.base(newest);
+  if (hasStalled(key, written)) {
+    await storage.remove(written, signal);
+    return undefined;
+  }
   await storage.put(key, encodeBase(base), signal);
   // That upload may have stalled too. A base without its pieces would hide the log objects that it lists.
   if (!job.isSlow() || !(await lacksAny(storage, pieces, signal))) return key;
@@ -70,6 +76,12 @@ export async function writeBase(
 async function isOvertaken(storage: ObjectStore, { bases }: Contents, signal: AbortSignal): Promise<boolean> {
   const known = new Set(bases.map(({ key }) => key));
   return (await listBases(storage, signal)).some(({ key }) => !known.has(key));
+}
+
+/** Another peer may already have chosen a stalled writer's pieces for removal, so their presence proves nothing. */
+function hasStalled(baseKey: string, written: readonly string[]): boolean {
+  const last = readPieceKey(written.at(-1) ?? "");
+  return last !== undefined && readBaseKey(baseKey)!.writtenMs - last.writtenMs >= PIECE_KEPT_MS;
 }
 
 async function lacksAny(storage: ObjectStore, pieces: Run, signal: AbortSignal): Promise<boolean> {

@@ -447,6 +447,21 @@ it.each([{ isRecorded: true }, { isRecorded: false }])(
   },
 );
 
+it("[ARC26] a base that has stalled for a day is given up, although its pieces are removed only afterwards", async () => {
+  const archive = await archiveWithSecret();
+  const unused = [];
+  const storage = pausing(archive.storage, "put", "piece/", async (key, bytes) => {
+    await archive.storage.put(key, bytes);
+    archive.nowMs += DAY_MS + HOUR_MS;
+    const delayed = Object.assign(Object.create(archive.storage), { remove: (keys) => unused.push(...keys) });
+    await removeUnusedPieces(delayed, { nowMs: archive.nowMs, writtenSinceMs: 0, expired: new Set() }, signal);
+  });
+  await maintenanceOf(archive, { storage, keepMs: 2 * DAY_MS }).turn(signal);
+  expect(unused).toHaveLength(1);
+  await archive.storage.remove(unused);
+  expect(await missingFrom(archive)).toEqual([]);
+});
+
 it("[ARC26] the pieces of an interrupted base are removed without a retention period too", async () => {
   const archive = await archiveWithSecret();
   await maintenanceOf(archive, { keepMs: 2 * DAY_MS }).turn(signal);
