@@ -74,7 +74,8 @@ export async function restoreArchive(
 
 /**
  * Reads every object of an archive and reports those that are damaged or missing. Errors: YARROW_RESTORE_REFUSED if
- * there is no archive, YARROW_ARCHIVE_UNREACHABLE, YARROW_ARCHIVE_REFUSED.
+ * there is no archive, YARROW_ARCHIVE_UNREACHABLE, YARROW_ARCHIVE_REFUSED, YARROW_ARCHIVE_DAMAGED if the store lists a
+ * manifest or base that it does not have.
  */
 export async function verifyArchive(url: string, options: ArchiveJobOptions = {}): Promise<VerifiedArchive> {
   checkOptionNames("verifyArchive", options, JOB_OPTIONS);

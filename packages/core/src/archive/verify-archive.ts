@@ -25,7 +25,10 @@ export interface VerifiedArchive {
   readonly gaps: readonly HistoryGap[];
 }
 
-/** Errors: YARROW_RESTORE_REFUSED if there is no archive, and those of the object store. */
+/**
+ * Errors: YARROW_RESTORE_REFUSED if there is no archive, YARROW_ARCHIVE_DAMAGED if a listed base or manifest is absent
+ * in every attempt, and those of the object store.
+ */
 export async function verifyArchive({ url, isExpected }: VerifyArchive, report: Report): Promise<VerifiedArchive> {
   report.begin("rows");
   const { storage, contents } = await openArchive(url, report, isExpected);
@@ -48,7 +51,7 @@ export async function verifyArchive({ url, isExpected }: VerifyArchive, report: 
     });
   }
   let gaps: readonly HistoryGap[] = [];
-  await attempt(bad, async () => {
+  await noteDamage(bad, async () => {
     const { missing, manifests } = await takeInventory(storage, { allBases: true });
     for (const object of missing) bad.set(object.key, describeMissing(object));
     ({ gaps } = manifests);
@@ -68,9 +71,17 @@ function* missingMarkers({ clusterId, sinceMs }: Pick<Contents, "clusterId" | "s
 /** An object that disappears after the listing may have been merged or expired. The inventory decides whether it is lost. */
 async function attempt(bad: Map<string, string>, read: () => Promise<void>): Promise<void> {
   try {
+    await noteDamage(bad, read);
+  } catch (error) {
+    if (!(error instanceof ObjectGoneError)) throw error;
+  }
+}
+
+async function noteDamage(bad: Map<string, string>, read: () => Promise<void>): Promise<void> {
+  try {
     await read();
   } catch (error) {
-    if (error instanceof DamagedObjectError) bad.set(error.key, error.message);
-    else if (!(error instanceof ObjectGoneError)) throw error;
+    if (!(error instanceof DamagedObjectError)) throw error;
+    bad.set(error.key, error.message);
   }
 }

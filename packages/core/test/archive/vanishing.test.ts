@@ -137,6 +137,18 @@ it("[ARC70] a verification finds the marker of the earliest time, although reten
   expect(await archive.list("log/")).toEqual([]);
 });
 
+it("[ARC70] a verification fails if a listed manifest is never there, because it cannot tell what is missing", async () => {
+  const real = await archiveOf(NAMES, "one");
+  const store = Object.assign(Object.create(real), {
+    get: async (key, ...rest) => (key.startsWith("manifest/") ? undefined : real.get(key, ...rest)),
+  });
+  const url = await redirect("folder", () => store);
+  await expect(verifyArchive({ url }, unheardReport())).rejects.toMatchObject({
+    code: "YARROW_ARCHIVE_DAMAGED",
+    message: expect.stringMatching(/manifest\/.* is missing/),
+  });
+});
+
 it("[ARC320] a restore fails if the archive does not return, and a read of one document does not wait", async () => {
   const real = await archiveOf(NAMES, "one");
   let isGone = false;
