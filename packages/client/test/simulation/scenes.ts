@@ -662,6 +662,17 @@ export const SCENES = {
     "calm",
     "discard",
   ],
+  "the empty document of an erased record takes the device's row, and the page is closed": [
+    ["patch", { status: "done" }],
+    "erase",
+    "openDocument",
+    "offline",
+    "patch",
+    "reload",
+    "online",
+    "calm",
+    "discard",
+  ],
   "a patch that its tab could not store gets behind a later one of another tab": [
     ["officePatch", { status: "paid", hasNote: false }],
     ["open", { slot: 1, ...WHOLE_LIST }],
