@@ -166,6 +166,8 @@ interface Way {
   congested: boolean;
   /** Frames held back by a partition or a paused reader. */
   readonly held: Item[];
+  /** In the order of sending. A duplicated frame makes two trips. */
+  readonly underWay: Set<{ readonly item: Item }>;
   reading: boolean;
   closed: boolean;
 }
@@ -290,7 +292,9 @@ export class Connection {
     for (const side of [0, 1] as const) {
       const way = this.#ways[side];
       if (way.held.length === 0 || !this.#passes(way)) continue;
-      const items = way.held.splice(0);
+      // Later frames that are still under way start again too, or they would overtake the held ones.
+      const items = [...way.held.splice(0), ...Array.from(way.underWay, ({ item }) => item)];
+      way.underWay.clear();
       way.lastArrival = this.#network.timeline.now;
       for (const item of items) this.#schedule(way, side, item, false);
     }
@@ -313,7 +317,10 @@ export class Connection {
       way.lastArrival = arrival;
       if (item.needsOrder) way.barrierAt = arrival;
     }
+    const trip = { item };
+    way.underWay.add(trip);
     timeline.at(arrival, () => {
+      if (!way.underWay.delete(trip)) return;
       // What was under way when the connection broke is lost.
       if (!this.#broken || item.code === ABNORMAL) this.#arrive(way, side, item);
     });
@@ -365,6 +372,7 @@ function createWay(from: HostName, to: HostName): Way {
     bytesWaiting: 0,
     congested: false,
     held: [],
+    underWay: new Set(),
     reading: true,
     closed: false,
   };

@@ -34,6 +34,20 @@ test("no frame arrives after one in which the connection broke", () => {
   expect(arrivals({ breaksInFirst: true }).flat()).toEqual([]);
 });
 
+test("a frame that is under way when a block ends does not overtake the held ones", () => {
+  const cluster = new Cluster({ seed: 1, adversarial: false, replicaConfig: {} });
+  const arrived: number[] = [];
+  const connection = cluster.network.connect("office", "ship", true);
+  connection.listen(1, { frame: (_bytes, position) => arrived.push(position), closed: () => {} });
+  connection.setReading(1, false);
+  connection.send(0, ABOUT_REVOCATIONS, 0);
+  cluster.run(10_000);
+  connection.send(0, ORDINARY, 1);
+  connection.setReading(1, true);
+  cluster.run(10_000);
+  expect(arrived).toEqual([0, 1]);
+});
+
 test("other frames are lost, duplicated and reordered", () => {
   const all = arrivals().filter((arrived) => arrived.includes(0));
   const distinct = all.map((arrived) => [...new Set(arrived)]);
