@@ -152,7 +152,7 @@ export async function checkErasedAtPeers(world): Promise<void> {
     const known = ledger.erasures.filter((one) => !one.isLost && sites.incarnation(site, one.name) >= one.incarnation);
     const records = known.length > 0 ? await sites.records(site) : [];
     for (const { name, words } of known) {
-      const word = wordsOf(records, name).find((one) => words.has(one));
+      const [word] = returnedWords(ledger, wordsOf(records, name), words);
       if (word) world.report("returned", name, `has the erased ${word} at site ${site}`, { word });
     }
   }
@@ -162,13 +162,23 @@ export async function checkErasedAtPeers(world): Promise<void> {
 export async function checkErasedEverywhere(world): Promise<void> {
   const atPeers = wordsOf(await world.sites.contents(0));
   for (const { name, words } of world.ledger.erasures.filter(({ isLost }) => !isLost)) {
-    const returned = atPeers.find((word) => words.has(word) && !world.renamedWords.has(word));
+    const returned = returnedWords(world.ledger, atPeers, words).find((word) => !world.renamedWords.has(word));
     if (returned) world.report("returned", name, `was erased, but the peers have ${returned}`, { word: returned });
     for (const device of world.devices) {
       const kept = device.storedWords().find((word) => words.has(word) && !atPeers.includes(word));
       if (kept) world.report("kept", name, `was erased, but the store of ${device.user} has ${kept}`);
     }
   }
+}
+
+/** A record that a device was still creating is not the erased one, so it keeps a word that its user has set back. */
+function returnedWords({ changes }, present, erased): string[] {
+  const isNew = (word) => present.includes(word) && !erased.has(word);
+  const creations = changes.filter(({ tab, shown, words }) => tab && shown.length === 0 && words.some(isNew));
+  const followsCreation = ({ tab, name, at }) =>
+    creations.some((one) => one.tab.device === tab?.device && one.name === name && one.at <= at);
+  const isSetBack = (word) => changes.some((one) => one.patch?.discount === word && followsCreation(one));
+  return present.filter((word) => erased.has(word) && !isSetBack(word));
 }
 
 /** Check 3, and check 2 for what a tab shows. */

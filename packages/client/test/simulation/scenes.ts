@@ -233,6 +233,13 @@ export const SCENES = {
     "correct",
     "erase",
   ],
+  "a field is set back in a refused creation, and another record of that name is erased": [
+    ["open", WHOLE_LIST],
+    ["mistype", WHOLE_LIST],
+    "officeDiscount",
+    ["takeBack", WHOLE_LIST],
+    "erase",
+  ],
   "a refused field is set back beside a second list": [
     "patch",
     ["open", { list: "paid" }],
