@@ -359,26 +359,42 @@ it("[CNF384] three sides of one word are listed, and the join of the first two i
   expect(textOf(restore(1)).toString()).toBe("Give 20 mg.");
 });
 
-it("[CNF384] three sides are listed if one side's sign parts another side's digit from the number", () => {
-  const base = plain("Give 2.5 daily.");
-  // A write with a base inserts before it deletes.
-  const write = (doc) => {
-    textOf(doc).insert(5, "3");
-    textOf(doc).delete(6, 1);
-  };
-  const edits = [write, correct("2.5", "-2.5"), correct("2.5", "2.75")];
-  const [ann, bob, cyd] = edits.map((edit, at) => edited(base, edit, 200 + at));
-  const having = (updates) => (doc) => updates.forEach((update) => Y.applyUpdate(doc, update));
-  const atAnn = merge(base, [ann, bob].map(having));
-  const atBob = merge(base, [bob, cyd, [...ann, ...bob]].map(having));
-  const open = () => openWords(docOf(atBob.log), [...atAnn.findings, ...atBob.findings], idSetOf([]));
-  const restored = wordsOf(open()).map((word, at) => {
-    const choice = chooseWord(open()[at], { fence: new Set() }, true);
-    return [word, textOf(docOf([...atBob.log, choice])).toString()];
-  });
-  expect(textOf(docOf(atBob.log)).toString()).toBe("Give 3-.75 daily.");
-  expect(restored.toSorted()).toEqual(["-2.5", "2.75", "3.5"].map((word) => [word, `Give ${word} daily.`]));
-});
+/** A write with a base inserts before it deletes. */
+const writeThree = (doc) => {
+  textOf(doc).insert(5, "3");
+  textOf(doc).delete(6, 1);
+};
+
+it.each([
+  {
+    old: "2.5",
+    edits: [writeThree, correct("2.5", "-2.5"), correct("2.5", "2.75")],
+    merged: "3-.75",
+    words: ["-2.5", "2.75", "3.5"],
+  },
+  {
+    old: "tablet",
+    edits: ["capsule", "capsule", "tablets"].map((word) => correct("tablet", word)),
+    merged: "capsulecapsules",
+    words: ["capsule", "capsule", "tablets"],
+  },
+])(
+  "[CNF384] three sides of $merged are listed if two sites already share one of them",
+  ({ old, edits, merged, words }) => {
+    const base = plain(`Give ${old} daily.`);
+    const [ann, bob, cyd] = edits.map((edit, at) => edited(base, edit, 200 + at));
+    const having = (updates) => (doc) => updates.forEach((update) => Y.applyUpdate(doc, update));
+    const atAnn = merge(base, [ann, bob].map(having));
+    const atBob = merge(base, [bob, cyd, [...ann, ...bob]].map(having));
+    const open = () => openWords(docOf(atBob.log), [...atAnn.findings, ...atBob.findings], idSetOf([]));
+    const restored = wordsOf(open()).map((word, at) => {
+      const choice = chooseWord(open()[at], { fence: new Set() }, true);
+      return [word, textOf(docOf([...atBob.log, choice])).toString()];
+    });
+    expect(textOf(docOf(atBob.log)).toString()).toBe(`Give ${merged} daily.`);
+    expect(restored.toSorted()).toEqual(words.map((word) => [word, `Give ${word} daily.`]));
+  },
+);
 
 it("[CNF384] three sides of one word are listed once in a script without spaces", () => {
   const words = ["大阪", "東京", "東北"];
