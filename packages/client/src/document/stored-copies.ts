@@ -16,9 +16,12 @@ export async function sendStoredCopies(client: ClientInternals, isWanted = () =>
   // One at a time, so that memory does not grow with the number of saved copies.
   for (const name of new Set([...urgent, ...names])) {
     if (client.isClosed || !isWanted()) return;
-    if (client.find(name)) continue;
     const inspection = await inspectCopies(storage, name).catch(() => undefined);
-    if (inspection?.unsaved.length && !client.isClosed) await openForSending(client, name);
+    if (!inspection?.unsaved.length || client.isClosed) continue;
+    const document = await openForSending(client, name);
+    // A document that a rename has brought here may end before it has found the other copies under the name.
+    if (document.state.storage === "ready" && !client.isClosed)
+      for (const id of inspection.unsaved) if (id !== document.id) client.sendCopy(name, id);
   }
 }
 

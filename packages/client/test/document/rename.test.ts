@@ -103,6 +103,39 @@ it.each(["in one page", "after a reload"])("[WEB25] two documents that swap name
   await expect.poll(stored).toEqual(["b typed in b", "a typed in a"]);
 });
 
+it("[WEB25] stored edits are sent although another document takes their name and is closed before it is stored", async () => {
+  const peer = await startPeer();
+  const wire = await Wire.to(peer);
+  const options = { peers: [wire.url], offline: randomUUID() };
+  const earlier = startClient(options);
+  const notes = ["a", "b", "c"].map((name) => earlier.open(name));
+  for (const note of notes) await type(note, note.name);
+  wire.cut();
+  for (const note of notes) textOf(note).insert(1, " offline");
+  earlier.close();
+  await peer.rename("c", "d");
+  await peer.rename("a", "c");
+  wire.mode = "up";
+
+  // The client reads its copies in the order of their names. It reaches "c" only after "a" has taken that name.
+  const gates = { b: Promise.withResolvers<void>(), c: Promise.withResolvers<void>() };
+  const { open } = browserStorage;
+  const spy = vi.spyOn(browserStorage, "open").mockImplementation(async (database, ...rest) => {
+    await gates[database.split("/").at(-1)]?.promise;
+    return open(database, ...rest);
+  });
+  onTestFinished(() => spy.mockRestore());
+  const note = startClient(options).open("a");
+  await until(() => note.name === "c" && note.state.saved);
+  gates.b.resolve();
+  await expect.poll(() => storedText(peer, "b")).toBe("b offline");
+  note.close();
+  await until(() => note.state.connection === "closed");
+  gates.c.resolve();
+  await expect.poll(() => storedText(peer, "d")).toBe("c offline");
+  expect(await storedText(peer, "c")).toBe("a offline");
+});
+
 it("[WEB23] keeps an edit that is made during a rename, just before the page is closed", async () => {
   const peer = await startPeer();
   const wire = await Wire.to(peer);
