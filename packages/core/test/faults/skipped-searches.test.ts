@@ -1,5 +1,6 @@
 /** Patches at all sites, for which most searches are skipped. `TEST_SEEDS` selects the seeds. */
 import { afterEach, expect, it, vi } from "vitest";
+import { ONLINE_MS } from "@yarrow/content/conflicts";
 import { LONG } from "@yarrow/testing/rounds";
 import { Catalog } from "@yarrow/replica/src/catalog/catalog.ts";
 import { settle } from "../peers.ts";
@@ -61,4 +62,31 @@ it("[FLT5] the test finds the conflict when peers take every update for proven",
     await patch(there, "lost");
   });
   await expect(failure).rejects.toThrow(/^unsearched: . has skipped a search that finds a conflict in record/);
+});
+
+it("[FLT5] the test accepts a skipped search that would only remove settled rivals from the ledger", async () => {
+  const run = new Run(1);
+  const { sites } = run;
+  const [here, there] = sites.all;
+  const patch = ({ peer, label }, value) => peer.writeRecords([{ name: "record", value }], { principal: label });
+  const countConflicts = () =>
+    Promise.all(sites.all.map(async ({ peer }) => (await peer.conflicts({ name: "record" })).length));
+  await run.verify(async () => {
+    await patch(here, { tags: ["a", "b", "c"] });
+    await sites.settle();
+    await sites.cut(there);
+    await patch(here, { sizes: [1] });
+    await patch(there, { sizes: [2] });
+    await sites.heal();
+    expect(await countConflicts()).toEqual([2, 2, 2]);
+
+    // A search reads the ledger only if it suspects a conflict. Without the older rows, it takes "b" and "d" for rivals.
+    const { now } = Date;
+    vi.spyOn(Date, "now").mockImplementation(() => now() + 2 * ONLINE_MS);
+    const skippedBefore = sites.skippedSearches.count;
+    await patch(here, { tags: ["b", "d"], sizes: [] });
+    await sites.settle();
+    expect(sites.skippedSearches.count).toBeGreaterThan(skippedBefore);
+    expect(await countConflicts()).toEqual([0, 0, 0]);
+  });
 });

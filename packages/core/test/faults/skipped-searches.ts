@@ -1,5 +1,7 @@
 /** Makes each search for conflicts that a peer has skipped because a write was made on the latest state. */
 import { StoreFailedError } from "@yarrow/replica";
+import * as Y from "yjs";
+import { entriesIn, isLedger } from "../../src/companions/conflict-ledger.ts";
 import { search } from "../../src/features/conflicts/search.ts";
 import { Searcher } from "../../src/features/conflicts/searcher.ts";
 
@@ -41,7 +43,7 @@ export class SkippedSearches {
       queueMicrotask(() => {
         if (searcher.due.after(name) <= after) return;
         this.count++;
-        if (writes.length > 0 || removal !== undefined)
+        if (writes.some(recordsConflict) || removal !== undefined)
           this.#violations.push(`unsearched: ${site.label} has skipped a search that finds a conflict in ${name}`);
       });
     } catch (error) {
@@ -50,4 +52,15 @@ export class SkippedSearches {
         this.#violations.push(`unsearched: ${name} cannot be searched at ${site.label}: ${error.stack}`);
     }
   }
+}
+
+/**
+ * False for the writes that only remove settled rivals from a ledger, because no peer lists those. A write outside a
+ * ledger stores the conflicts beyond the limits.
+ */
+function recordsConflict({ name, update }) {
+  if (!isLedger(name)) return true;
+  const doc = new Y.Doc();
+  if (update !== undefined) Y.applyUpdate(doc, update);
+  return entriesIn(doc).findings.length > 0;
 }
