@@ -13,7 +13,16 @@ import { UserStorage } from "../../src/storage/user-storage.ts";
 import { RENAME_TRIES, TICK_MS } from "../../src/wire/limits.ts";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 import { startPeer, until } from "@yarrow/core/test/peers.ts";
-import { TRANSPORTS, Wire, openConnected, startClient, storedText, textOf, useTransport } from "../clients.ts";
+import {
+  TRANSPORTS,
+  Wire,
+  keptTexts,
+  openConnected,
+  startClient,
+  storedText,
+  textOf,
+  useTransport,
+} from "../clients.ts";
 
 useIndexedDb();
 
@@ -134,6 +143,32 @@ it("[WEB25] stored edits are sent although another document takes their name and
   gates.c.resolve();
   await expect.poll(() => storedText(peer, "d")).toBe("c offline");
   expect(await storedText(peer, "c")).toBe("a offline");
+});
+
+it("[WEB25] a tab's last edit is kept although another tab is removing the copy of the deleted document", async () => {
+  const peer = await startPeer();
+  const options = { peers: [peer.url!], offline: randomUUID() };
+  await type(startClient(options).open("note"), "text");
+  // This tab is closed before it hears of the deletion.
+  vi.stubGlobal("BroadcastChannel", undefined);
+  const late = startClient({ ...options, peers: [] });
+  vi.unstubAllGlobals();
+  const note = late.open("note");
+  await until(() => note.state.storage === "ready");
+  const { delete: remove } = browserStorage;
+  const spy = vi.spyOn(browserStorage, "delete").mockImplementationOnce((database) => {
+    textOf(note).insert(4, " late");
+    late.close();
+    return remove(database);
+  });
+  onTestFinished(() => spy.mockRestore());
+  await peer.delete("note");
+  await until(() => note.state.connection === "closed");
+  const storage = new UserStorage(browserStorage, options.offline);
+  await storage.opened();
+  await expect.poll(() => storage.copies()).toEqual(["note"]);
+  startClient(options);
+  await expect.poll(() => keptTexts(peer)).toEqual(["note: text late"]);
 });
 
 it("[WEB23] keeps an edit that is made during a rename, just before the page is closed", async () => {
