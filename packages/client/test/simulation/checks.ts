@@ -177,7 +177,8 @@ function returnedWords({ changes }, present, erased): string[] {
   const creations = changes.filter(({ tab, shown, words }) => tab && shown.length === 0 && words.some(isNew));
   const followsCreation = ({ tab, name, at }) =>
     creations.some((one) => one.tab.device === tab?.device && one.name === name && one.at <= at);
-  const isSetBack = (word) => changes.some((one) => one.patch?.discount === word && followsCreation(one));
+  const isSetBack = (word) =>
+    changes.some((one) => one.patch?.discount === word && !one.words.includes(word) && followsCreation(one));
   return present.filter((word) => erased.has(word) && !isSetBack(word));
 }
 
