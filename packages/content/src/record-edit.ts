@@ -105,9 +105,11 @@ export function recordEdit<T>(target: EditTarget, edit: Edit<T>): RecordedEdit<T
   const recorded = { result, stateVector, client, removed: removedBy(transaction, current) };
   const marks = marksFor(transaction, client, target, current);
   const receipt = target.baseKind === undefined ? undefined : receiptOf(transaction, client);
-  if (receipt !== undefined && !target.fence.has(receipt) && !(current ?? loaded).store.clients.has(receipt))
-    marks.push(encodeUpdate([new Y.GC(Y.createID(receipt, 0), 1)]));
-  if (current === undefined) return { ...recorded, update: joined(update, [...containers, ...marks]), changed: true };
+  const needsReceipt =
+    receipt !== undefined && !target.fence.has(receipt) && !(current ?? loaded).store.clients.has(receipt);
+  const receipts = needsReceipt ? [encodeUpdate([new Y.GC(Y.createID(receipt, 0), 1)])] : [];
+  if (current === undefined)
+    return { ...recorded, update: joined(update, [...containers, ...marks, ...receipts]), changed: true };
   const length = lengthOf(draft);
   const isRepeat = length > 0 ? Y.getState(current.store, client) === length : isDeletedIn(current, transaction);
   const hasReceipt = receipt !== undefined && Y.getState(current.store, receipt) === 1;
@@ -120,6 +122,8 @@ export function recordEdit<T>(target: EditTarget, edit: Edit<T>): RecordedEdit<T
   const changed = merged.changed || addsContainers;
   // A repeated write adds no marks, so a first attempt that is stored without them stays unmarked.
   const parts = [...containers, update, ...additions, ...(isRepeat ? [] : marks)];
+  // A write that deletes moved text only looks repeated, and needs its receipt like any first attempt.
+  if (!isRepeat || merged.changed) parts.push(...receipts);
   return { ...recorded, ...merged, changed, update: mergeEditParts(parts) };
 }
 

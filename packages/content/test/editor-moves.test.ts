@@ -200,6 +200,20 @@ describe("a write whose text a user has moved since its base", () => {
     expect(prepare(doc, A, { base }).changed).toBe(false);
   });
 
+  it("[EDT2] deletes a word of a moved sentence once, also if a user has typed it again", () => {
+    const doc = written(blocks(`${A} ${B}¶${C}`));
+    const base = copyOf(doc);
+    const moved = blocks(`${A}¶${C} ${B}`);
+    for (const text of [blocks(`${A}¶${C}`), moved]) tiptap.type(doc, tiptap.open(written(text)));
+    const wanted = blocks(`${A} ${B}¶${C}`).replace("worn ", "");
+    write(doc, wanted, { base });
+    expect(read(doc).trim()).toBe(moved.replace("worn ", ""));
+    expect(prepare(doc, wanted, { base }).changed).toBe(false);
+
+    tiptap.type(doc, tiptap.open(written(moved)));
+    expect(prepare(doc, wanted, { base }).changed).toBe(false);
+  });
+
   it.each([
     [`${A} ${B}`, A, A],
     [`${A}¶${B}¶${C}`, `${A}¶${C}`, `${A}¶${C}`],
