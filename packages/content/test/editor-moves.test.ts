@@ -176,6 +176,17 @@ describe("a write whose text a user has moved since its base", () => {
     }
   });
 
+  it("[EDT14] does not format a reworded sentence that was pasted before its words", () => {
+    const [seal, sealant] = ["The seal is worn out.", "The sealant has not come yet."];
+    const reworded = sealant.replace("not", "still not");
+    const doc = written(blocks(`${A} ${seal}¶${sealant} ${C}`));
+    const base = copyOf(doc);
+    for (const pasted of ["", `${sealant} `, `${reworded} `])
+      tiptap.type(doc, tiptap.open(written(blocks(`${A} ${pasted}${seal}¶${C}`))));
+    write(doc, read(base).replace("seal is", "**seal is**"), { base });
+    expect(read(doc)).toBe(blocks(`${A} ${reworded} The **seal is** worn out.¶${C}\n`));
+  });
+
   it("[EDT14] is merged in BlockNote", () => {
     const doc = race(blockNote, `${A} ${B}¶${C}`, `${A}¶${B}¶# ${C}`, `${A} Its seal is new.¶Call Eve about one.`, 7);
     expect(read(doc)).toBe(blocks(`${A}¶Its seal is new.¶# Call Eve about one.\n`));

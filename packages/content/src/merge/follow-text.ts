@@ -225,22 +225,47 @@ class TextFollower {
   /** Formatting items enclose whatever lies between them now, so moved text gets its formats character by character. */
   #format(text: SharedType): void {
     const { old, now, targets, sources } = this.#moves;
-    const { edits, plan } = this.#context;
+    const { edits } = this.#context;
     if (Object.keys(this.#formatsOf(text)).length === 0 || !hasMoves(this.#context, text)) return;
     const theirs = counterpart(text, edits.states.current);
     const arrivals = now.offsetsIn(theirs).map((to) => sources[to]!);
     for (const from of new Set([...old.offsetsIn(text), ...arrivals])) {
-      const at = this.#moves.isMoved(from) ? this.#written.offsetOf(old.idAt(from)) : NOWHERE;
-      if (at === NOWHERE) continue;
+      const byWrite = this.#moves.isMoved(from) ? this.#changedByWrite(from) : undefined;
+      if (byWrite === undefined) continue;
       const to = targets[from]!;
-      const byWrite = changedFormats(old.spanAt(from).formats, this.#written.spanAt(at).formats);
       if (Object.keys(byWrite).length > 0) this.#willChange(text, to);
       if (to === DOUBTFUL) continue;
-      const { parent, formats } = now.spanAt(to);
-      plan.formats.push([now.idAt(to), { ...this.#formatsIn(parent, {}), ...formats, ...byWrite }]);
+      this.#setFormats(to, byWrite);
+      for (const step of [-1, 1] as const) this.#formatTyped(to, step, byWrite);
     }
     if (theirs !== undefined && theirs._item?.deleted !== true) return;
     for (const item of itemsOf(text)) if (isOwn(this.#context, item) && !item.countable) withdraw(this.#context, item);
+  }
+
+  /** New text beside a moved character gets only the changes that the old characters on both of its sides get. */
+  #formatTyped(to: number, step: 1 | -1, byWrite: Formats): void {
+    const { now, sources } = this.#moves;
+    let end = to + step;
+    while (now.isSameText(to, end) && sources[end] === NOWHERE) end += step;
+    if (end === to + step) return;
+    const beyond = (now.isSameText(to, end) && this.#changedByWrite(sources[end]!)) || {};
+    const differing = changedFormats(beyond, byWrite);
+    const shared = Object.fromEntries(Object.entries(byWrite).filter(([key]) => key in beyond && !(key in differing)));
+    for (let typed = to + step; typed !== end; typed += step) this.#setFormats(typed, shared);
+  }
+
+  /** Undefined if the write deletes the old character. */
+  #changedByWrite(from: number): Formats | undefined {
+    const { old } = this.#moves;
+    const at = this.#written.offsetOf(old.idAt(from));
+    return at === NOWHERE ? undefined : changedFormats(old.spanAt(from).formats, this.#written.spanAt(at).formats);
+  }
+
+  /** Gives a current character the formats that it has now, with a change. */
+  #setFormats(to: number, change: Formats): void {
+    const { now } = this.#moves;
+    const { parent, formats } = now.spanAt(to);
+    this.#context.plan.formats.push([now.idAt(to), { ...this.#formatsIn(parent, {}), ...formats, ...change }]);
   }
 
   /** Removes each format in `formats`, and each that the write sets or removes somewhere in a current text. */
