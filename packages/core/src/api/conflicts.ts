@@ -64,7 +64,10 @@ export interface Conflict {
   readonly kind: "overwritten" | "orphaned" | "deleted";
   /** Null if it is unknown, as are `path` and `by`. */
   readonly root: string | null;
-  /** The keys and indexes from the root to the key, or to the text or list that it was inserted into. */
+  /**
+   * The keys and indexes from the root to the key, or to the text or list that it was inserted into. A removed block
+   * keeps the index that it had when the conflict was found.
+   */
   readonly path: readonly (string | number)[] | null;
   /**
    * The hidden content as JSON. With `version`, it is a list of `{ root, path, value }`. After a move to another space, an

@@ -79,8 +79,11 @@ async function restoreAndReturn(url, at, recent, others) {
   const hasOldValue = filesWith(data, "overwritten long ago").length > 0;
   const peer = await startPeer({ data, durability: "normal" });
   const bringBack = async (devices) => {
-    for (const { name, update, user } of devices) await peer.importUpdate(name, update, { principal: user });
-    await settle(peer);
+    for (const { name, update, user } of devices) {
+      await peer.importUpdate(name, update, { principal: user });
+      // The path of a removed block depends on which devices have returned when the search finds its conflict.
+      await settle(peer);
+    }
   };
   const restored = { root: peer.status().root, documents: await documentsOf(peer) };
   await bringBack(recent);
