@@ -7,6 +7,7 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import * as Y from "yjs";
 import { LONG, sweep } from "@yarrow/testing/rounds";
 import type { Authorize } from "@yarrow/core/src/api/auth.ts";
+import type { OpenDocument } from "../../src/document/document.ts";
 import type { ClientDocument, Rename } from "../../src/index.ts";
 import { browserStorage } from "../../src/storage/indexed-db.ts";
 import { UserStorage } from "../../src/storage/user-storage.ts";
@@ -23,6 +24,7 @@ import {
   textOf,
   useTransport,
 } from "../clients.ts";
+import { fail } from "../storage/backends.ts";
 
 useIndexedDb();
 
@@ -169,6 +171,40 @@ it("[WEB25] a tab's last edit is kept although another tab is removing the copy 
   await expect.poll(() => storage.copies()).toEqual(["note"]);
   startClient(options);
   await expect.poll(() => keptTexts(peer)).toEqual(["note: text late"]);
+});
+
+it("[WEB23] sending a leftover copy from the former name keeps the offline copy under the new name", async () => {
+  const peer = await startPeer();
+  const wire = await Wire.to(peer);
+  const options = { peers: [wire.url], offline: randomUUID() };
+  const earlier = startClient(options);
+  const note = earlier.open("old");
+  await type(note, "text");
+  wire.cut();
+  textOf(note).insert(4, " offline");
+  await peer.rename("old", "new");
+  // The first visit frees the former name. The second one would remove the copy there.
+  let visits = 0;
+  const { open } = browserStorage;
+  const spy = vi.spyOn(browserStorage, "open").mockImplementation((database, ...rest) => {
+    const fails = database.endsWith("/old") && ++visits > 1;
+    return fails ? fail() : open(database, ...rest);
+  });
+  onTestFinished(() => spy.mockRestore());
+  wire.mode = "up";
+  await until(() => note.state.saved && visits > 1);
+  earlier.close();
+  spy.mockRestore();
+
+  const later = startClient(options);
+  const documents: OpenDocument[] = [];
+  later.watch((document) => documents.push(document));
+  await until(() => documents.some(({ name, hasEnded }) => name === "new" && hasEnded));
+  await documents.find(({ name }) => name === "new")!.released;
+  later.close();
+  const reopened = startClient({ ...options, peers: [] }).open("new");
+  await until(() => reopened.state.storage === "ready");
+  expect(textOf(reopened).toJSON()).toBe("text offline");
 });
 
 it("[WEB23] keeps an edit that is made during a rename, just before the page is closed", async () => {
