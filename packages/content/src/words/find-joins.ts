@@ -103,9 +103,10 @@ function joinIn(text: MergedText, stretch: Stretch, writers?: LoneWriters): Join
 /** Leaves out what each writer has only added. The edits of other users must not make that a part of a replacement. */
 function restorableJoinOf(text: MergedText, stretch: Stretch, writers: LoneWriters): Join {
   const offsets = text.around(stretch);
+  const inSideWords = new Set(SIDES.flatMap((side) => stretch.words.get(side)!).flatMap((word) => word.offsets));
   const all = [...writers(offsets)].map((writer) => ({
     ...writer,
-    ...additionsIn(writer.runs, offsets),
+    ...additionsIn(writer.runs, offsets, inSideWords),
   }));
   const added = new Set(all.flatMap((one) => [...one.added]));
   const disputed = stretch.offsets.filter((offset) => !added.has(offset));
@@ -130,17 +131,31 @@ function restorableJoinOf(text: MergedText, stretch: Stretch, writers: LoneWrite
   return { ...join, doubts };
 }
 
-/** `runs` are those of a `LoneWriter`, and `offsets` their places in the whole text. */
-function additionsIn(runs: readonly Run[], offsets: readonly number[]): Additions {
+/**
+ * `runs` are those of a `LoneWriter`, and `offsets` their places in the whole text. `inSideWords` has the offsets that
+ * belong to a word of either side.
+ */
+function additionsIn(runs: readonly Run[], offsets: readonly number[], inSideWords: ReadonlySet<number>): Additions {
   const alone = new MergedText(runs);
-  const edits = [...alone.stretches()].map((stretch) => editsOf(alone, stretch, ONE));
+  const stretches = [...alone.stretches()];
+  const edits = stretches.map((stretch) => editsOf(alone, stretch, ONE));
   const inText = (own: readonly number[]): number[] => own.map((at) => offsets[at]!);
   const readingInText = (own: Reading): Reading => ({ text: own.text, offsets: inText(own.offsets) });
+  // An update does not say who made its deletions. If another user in it has rewritten "2.5", the writer of "-2.5"
+  // seems to have left only "-". That sign is no addition, because its side shows it as a part of the new number.
+  const strandedMarks = new Set(inText(stretches.flatMap(offsetsOfRemovedWords))).intersection(inSideWords);
   return {
-    added: new Set(edits.flatMap(({ added }) => inText([...added]))),
+    added: new Set(edits.flatMap(({ added }) => inText([...added]))).difference(strandedMarks),
     shifted: edits.flatMap(({ shifted }) => shifted.map(readingInText)),
     possible: possibleAdditions(alone, ONE, edits).map(readingInText),
   };
+}
+
+/** Empty unless a lone writer has left no word in the stretch. It omits what follows the words, such as a full stop. */
+function offsetsOfRemovedWords({ offsets, words }: Stretch): number[] {
+  const old = words.get(BASE)!;
+  if (old.length === 0 || words.get(ONE)!.length > 0) return [];
+  return offsets.filter((offset) => offset < endOf(old));
 }
 
 function repeatEachOther(edits: Both<SideEdits>): boolean {

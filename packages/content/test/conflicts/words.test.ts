@@ -396,6 +396,25 @@ it.each([
   },
 );
 
+it("[CNF384] a restore removes a sign that arrives in one update with another user's rewritten number", () => {
+  const base = plain("Give 2.5 daily.");
+  const rewrite = (doc) => {
+    textOf(doc).delete(5, 3);
+    textOf(doc).insert(5, "25");
+  };
+  const edits = [correct("2.5", "-2.5"), rewrite, correct("2.5", "2.75")];
+  const [ann, bob, cyd] = edits.map((edit, at) => edited(base, edit, 200 + at));
+  const having = (updates) => (doc) => updates.forEach((update) => Y.applyUpdate(doc, update));
+  const atAnn = merge(base, [ann, bob].map(having));
+  const atCyd = merge(base, [cyd, [...ann, ...bob]].map(having));
+  const open = () => openWords(docOf(atCyd.log), [...atAnn.findings, ...atCyd.findings], idSetOf([]));
+  const restored = wordsOf(open()).map((word, at) => {
+    const choice = chooseWord(open()[at], { fence: new Set() }, true);
+    return [word, textOf(docOf([...atCyd.log, choice])).toString()];
+  });
+  expect(restored.toSorted()).toEqual(["-2.5", "2.75", "25"].map((word) => [word, `Give ${word} daily.`]));
+});
+
 it("[CNF384] three sides of one word are listed once in a script without spaces", () => {
   const words = ["大阪", "東京", "東北"];
   const { open } = merge(
