@@ -7,22 +7,24 @@ export class Mirror {
   readonly #rows = new Map();
   /** Documents whose only copy lay on damaged pages. */
   readonly excused = new Set();
-  readonly #eventIds = new Set();
+  /** For the id of each event, whether a departing peer was the first to deliver it. */
+  readonly #eventIds = new Map();
   readonly #consumers = new WeakMap();
   readonly #departing = new WeakSet();
   /** By name: every text that an event has reported, with undefined for a deletion. */
   readonly #reported = new Map();
-  /** The documents whose last event came from a departing peer. */
+  /** The documents whose last event came from a departing peer, or was dropped as a duplicate of such an event. */
   readonly #lastFromDeparting = new Set();
 
   /** Like many receivers, the handler drops an event whose id it has seen. */
   async join(peer, prefix) {
     const store = async ({ id, name }) => {
+      if (this.#eventIds.get(id)) this.#lastFromDeparting.add(name);
       if (this.#eventIds.has(id)) return;
       const shown = await peer.show(name);
       if (shown?.state === "alive") this.#rows.set(name, shown.roots.text?.value ?? "");
       else this.#rows.delete(name);
-      this.#eventIds.add(id);
+      this.#eventIds.set(id, this.#departing.has(peer));
       this.#reported.set(name, (this.#reported.get(name) ?? new Set()).add(this.#rows.get(name)));
       if (this.#departing.has(peer)) this.#lastFromDeparting.add(name);
       else this.#lastFromDeparting.delete(name);
