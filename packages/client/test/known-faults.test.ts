@@ -21,6 +21,7 @@ import { FAULT_SCENES } from "./simulation/fault-scenes.ts";
 const FAULT_TESTS = {
   "A late removal in moved content": ["known-faults.test.ts", "† a removed block stays"],
   "One conflict that two disconnected sites restore": ["known-faults.test.ts", "† two sites restore one sale twice"],
+  "An edit while another tab removes the offline copy": ["document/removal-race.test.ts", "† a last edit is lost"],
   "A [move between spaces](documents.md#late-changes)": [
     "known-faults.test.ts",
     "† late changes miss a moved document",
