@@ -25,15 +25,19 @@ it("† a last edit is lost if its page unloads while another tab removes the co
   const removed = Promise.withResolvers();
   const { delete: remove } = browserStorage;
   vi.spyOn(browserStorage, "delete").mockImplementationOnce(async (database) => {
-    let stored;
-    faults.transact = (run) => (stored = run());
+    const stored = Promise.withResolvers();
+    faults.transact = (run) => {
+      const transaction = run();
+      stored.resolve(transaction);
+      return transaction;
+    };
     textOf(note).insert(textOf(note).length, " late");
     // The page unloads, so only the edit's own transaction commits.
     Object.assign(faults, { open: hang, transact: hang });
-    await stored;
+    await stored.promise;
     const { storage } = note.state;
     await remove(database);
-    removed.resolve(stored && storage);
+    removed.resolve(storage);
   });
   await peer.rename("note", "new");
   expect(await removed.promise).toBe("ready");

@@ -143,9 +143,10 @@ function additionsIn(runs: readonly Run[], offsets: readonly number[], inSideWor
   const readingInText = (own: Reading): Reading => ({ text: own.text, offsets: inText(own.offsets) });
   // An update does not say who made its deletions. If another user in it has rewritten "2.5", the writer of "-2.5"
   // seems to have left only "-". That sign is no addition, because its side shows it as a part of the new number.
-  const strandedMarks = new Set(inText(stretches.flatMap(offsetsOfRemovedWords))).intersection(inSideWords);
+  const amidRemovedWords = new Set(inText(stretches.flatMap(offsetsOfRemovedWords)));
+  const isAddition = (offset: number): boolean => !(amidRemovedWords.has(offset) && inSideWords.has(offset));
   return {
-    added: new Set(edits.flatMap(({ added }) => inText([...added]))).difference(strandedMarks),
+    added: new Set(edits.flatMap(({ added }) => inText([...added])).filter(isAddition)),
     shifted: edits.flatMap(({ shifted }) => shifted.map(readingInText)),
     possible: possibleAdditions(alone, ONE, edits).map(readingInText),
   };
