@@ -35,8 +35,8 @@ publicHoistPattern:
   - publint
   - vitest
 catalog:
-  "@aws-sdk/credential-provider-ini": 3.974.7
-  "@aws-sdk/credential-provider-node": 3.973.7
+  "@aws-sdk/credential-provider-ini": 3.974.8
+  "@aws-sdk/credential-provider-node": 3.973.8
   "@exodus/bytes": 1.16.0
   "@types/better-sqlite3": 9.6.0
   "@types/ws": 8.18.2
