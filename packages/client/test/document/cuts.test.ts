@@ -18,6 +18,8 @@ useIndexedDb();
 
 const SEEDS = seeds(10);
 const CUTS_PER_SEED = 100;
+/** One in this many cuts waits for the page to be saved, unless the edits themselves reach it. */
+const PATIENT_EVERY = 4;
 
 function edit({ doc }: ClientDocument, random: prng.PRNG): void {
   const text = doc.getText("body");
@@ -74,13 +76,15 @@ describe.each(TRANSPORTS)("over %s", (transport) => {
       page.note.reconnect();
       const typing = prng.create(prng.uint32(random, 0, 2 ** 31));
       const edits = prng.int32(random, 0, 6);
+      // With a slow disk, the filler would use up every budget before the first acknowledgement.
+      const mayFill = () => page.note.provider.synced && (cut % PATIENT_EVERY > 0 || page.note.state.saved);
       for (let made = 0; wire.mode === "up";) {
         await nextTurn();
         if (prng.int32(typing, 0, 3) > 0) continue;
         if (made < edits && (page.note.provider.synced || prng.int32(typing, 0, 20) === 0)) {
           edit(prng.int32(typing, 0, 3) === 0 ? tab : page.note, typing);
           made++;
-        } else if (page.note.provider.synced) page.note.provider.awareness.setLocalState({ filler: "x".repeat(100) });
+        } else if (mayFill()) page.note.provider.awareness.setLocalState({ filler: "x".repeat(100) });
       }
       // Reconnecting drops whatever the page has not read yet.
       if (prng.bool(random)) await until(() => page.note.state.connection !== "connected");
