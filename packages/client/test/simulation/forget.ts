@@ -5,6 +5,8 @@ import { pass } from "./time.ts";
 
 /** Longer than the time after which a tab writes its memory to a store that has failed. */
 const WRITE_BACK_MS = 7_000;
+/** `removeFromDevice` tries this many removals in turn, and each can wait for storage deadlines of its own (WEB101). */
+const REMOVALS = 6;
 
 /** A device without a network stands for one whose right has ended. Any other may load the prefix again at once. */
 export async function forget(world, step): Promise<void> {
@@ -25,7 +27,7 @@ export async function forget(world, step): Promise<void> {
   }
   const tab = world.tabOf(step);
   const call = tab.forget(prefix);
-  const outcome = await world.outcome(tab, call);
+  const outcome = await world.outcome(tab, call, REMOVALS);
   const box = tab.isRunning && tab.openOutbox();
   await pass(oneOf([100, WRITE_BACK_MS]));
   if (isCutOff && tab.isRunning && outcome === "fulfilled")

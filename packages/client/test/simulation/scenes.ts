@@ -53,6 +53,13 @@ export const SCENES = {
     ["patch", { name: NAMES[2] }],
     ["forget", { slot: 1 }],
   ],
+  "a prefix is forgotten on a slow device whose storage no longer answers": [
+    "open",
+    ["stallStorage", { delayMs: 15_000, pauseMs: 0 }],
+    ["patch", { pauseMs: 20_000 }],
+    ["strikeStorage", { fault: "mute", passing: 0, calls: 1_000 }],
+    ["forget", { killAfterMs: 0 }],
+  ],
   "a stale record is patched under a new filter": ["patch", "close", "officePatch", ["tap", { list: "active" }]],
   "a stale record is deleted under a new filter": [
     "patch",

@@ -105,10 +105,15 @@ class World {
     if (wasOffline) for (const tab of device.tabs) tab.emit("online");
   }
 
-  /** Resolves to the status of the promise, or to nothing if its tab is killed first. */
-  async outcome(tab, promise) {
+  /**
+   * Resolves to the status of the promise, or to nothing if its tab is killed first. If the tab's storage has hung, a call
+   * that goes on after a timeout gets the time of one call for each of its `attempts`.
+   */
+  async outcome(tab, promise, attempts = 1) {
     const settled = Promise.allSettled([promise]).then(([{ status }]) => status);
-    for (const deadline = now() + CALL_MS_MAX; tab.isRunning && now() < deadline;) {
+    const startedAt = now();
+    const limitMs = () => CALL_MS_MAX * (tab.storage.hasHung ? attempts : 1);
+    while (tab.isRunning && now() < startedAt + limitMs()) {
       const status = await Promise.race([settled, pass(1_000)]);
       if (status) return status;
     }
