@@ -130,8 +130,9 @@ async function deleteDocument(run, step) {
 }
 
 export async function restoreConflict(run, { site, user, random, conflict }) {
-  const { id, name, kind, text, path, value, current } = conflict ?? random.pick(await site.peer.conflicts()) ?? {};
-  if (id === undefined) return undefined;
+  const chosen = conflict ?? random.pick(await site.peer.conflicts());
+  if (chosen === undefined) return undefined;
+  const { id, name, kind, text, path, value, current } = chosen;
   const what = `${kind} conflict ${id} of ${name} with ${JSON.stringify(text)}`;
   run.note(`  ${what}`);
   const before = await copyAt(site.peer, name);
@@ -143,7 +144,9 @@ export async function restoreConflict(run, { site, user, random, conflict }) {
   ];
   const invalid = schemaErrorOf(before) === undefined ? schemaErrorOf(after) : undefined;
   // A key has one value, so restoring one replaces the other. A kept version can have any number of keys.
-  const replaceable = name.includes("page") ? [] : path === null ? removed : wordsIn(JSON.stringify(current ?? null));
+  const inRecord = path === null ? removed : wordsIn(JSON.stringify(current ?? null));
+  // In a page, only a side of a disputed word replaces anything.
+  const replaceable = name.includes("page") ? wordsIn(chosen.word?.current ?? "") : inRecord;
   if (removed.some((word) => !replaceable.includes(word)))
     throw new Error(`removed: ${removed.join(" ")} by restoring ${what}`);
   // An object is restored by its changed fields, so the others may have words that were removed on purpose.

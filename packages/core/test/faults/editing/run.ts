@@ -143,13 +143,13 @@ export class EditingRun {
     return lists;
   }
 
-  /** No user has the right `history`, so each must get their own conflicts and no others. */
+  /** No user has the right `history`, so each must get only their own conflicts and the disputed words. */
   async #leaks({ host }, conflicts, visible) {
     const violations = [];
     for (const user of USERS) {
       const url = `http://localhost/conflicts?prefix=${this.sites.prefix}&token=${user}`;
       const listed = (await (await host.fetch(new Request(url))).json()).conflicts;
-      const own = conflicts.filter(({ by }) => by === user);
+      const own = conflicts.filter(({ by, word }) => by === user || word !== undefined);
       if (listed.map(({ id }) => id).join() !== own.map(({ id }) => id).join())
         violations.push(`access: ${user} gets other conflicts than their own`);
       const foreign = wordsIn(JSON.stringify(listed)).filter(
