@@ -114,7 +114,8 @@ export class PeerPanel {
     const others = group.filter((name) => name !== peer.name);
     const alone = agreement.groups.length > 1 && others.length === 0;
     this.#company.dataset["alone"] = String(alone);
-    this.#company.textContent = alone ? "differs" : others.length > 0 ? `same as ${others.join(", ")}` : "";
+    const same = others.length > 0 && document !== undefined ? `same as ${others.join(", ")}` : "";
+    this.#company.textContent = alone ? "differs" : same;
   }
 
   #showConnection(connection: Connection): void {

@@ -159,6 +159,14 @@ export class Tab {
     return { document: document ?? "", set: set ?? "" };
   }
 
+  /** What a peer's panel says about the others, such as "same as B". */
+  async company(peer: string): Promise<string | null> {
+    return this.#page
+      .locator(".panel", { has: this.editor(peer) })
+      .locator(".company")
+      .textContent();
+  }
+
   /** What the page says about all peers together. */
   async agreement(): Promise<{ equal: boolean; mood: string | null; words: string }> {
     const bar = this.#page.getByTestId("all-equal");

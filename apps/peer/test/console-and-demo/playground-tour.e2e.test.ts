@@ -80,6 +80,7 @@ test("[CON774] a refused name is shown with its reason, and nothing is called eq
   for (const peer of PEERS) {
     await expectSoon(() => tab.state(peer)).toBe("refused");
     expect(await tab.connection(peer)).toContain("exceeds 256 bytes");
+    expect(await tab.company(peer)).toBe("");
   }
   await tab.picture("12-refused");
   await tab.resize(360, 740);
@@ -90,6 +91,7 @@ test("[CON774] a refused name is shown with its reason, and nothing is called eq
   await expectSoon(() => unwritten.agreement()).toMatchObject({ equal: false, mood: "empty" });
   await unwritten.write("A", "Stored");
   await allEqual(unwritten, PEERS, demo, "unwritten");
+  await expectSoon(() => unwritten.company("A")).toBe("same as B, C");
 });
 
 test("[CON774] a name that a browser removes from a URL is refused with that reason", async () => {
