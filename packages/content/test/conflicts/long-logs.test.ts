@@ -73,27 +73,27 @@ function resultOf(replay, found) {
   return { found, findings, replaced: rangesOf(replaced), rivals, state: Y.encodeStateAsUpdate(doc) };
 }
 
-it.each(seeds(60))(
-  "[CNF30] a replay finds the same as if Yjs had decoded and applied each update (seed %i)",
-  (seed) => {
-    const log = randomLog(seed);
-    const earlier = log.splice(0, (seed % 2) * 40);
-    const rows = log.map((update) => rowOf(update));
-    const fast = new Replay(earlier);
-    const result = resultOf(fast, fast.applyAll(rows));
-    using _extract = vi.spyOn(LazyValues.prototype, "extract").mockImplementation((update) => update);
-    using _resolve = vi.spyOn(LazyValues.prototype, "resolve").mockReturnValue();
-    const plain = new Replay([]);
-    for (const update of earlier) Y.applyUpdate(plain.doc, update);
-    expect(result).toEqual(
-      resultOf(
-        plain,
-        rows.flatMap((row) => plain.apply(row)),
-      ),
-    );
-    expect(result.findings).not.toEqual([]);
-  },
-);
+/** Returns what both replays have found. */
+function compareReplays(seed) {
+  const log = randomLog(seed);
+  const earlier = log.splice(0, (seed % 2) * 40);
+  const rows = log.map((update) => rowOf(update));
+  const fast = new Replay(earlier);
+  const result = resultOf(fast, fast.applyAll(rows));
+  using _extract = vi.spyOn(LazyValues.prototype, "extract").mockImplementation((update) => update);
+  using _resolve = vi.spyOn(LazyValues.prototype, "resolve").mockReturnValue();
+  const plain = new Replay([]);
+  for (const update of earlier) Y.applyUpdate(plain.doc, update);
+  const found = rows.flatMap((row) => plain.apply(row));
+  expect(result, `TEST_SEEDS=${seed}`).toEqual(resultOf(plain, found));
+  return result.findings;
+}
+
+it("[CNF30] a replay finds the same as if Yjs had decoded and applied each update", () => {
+  const findings = seeds(60).map(compareReplays);
+  // A random log can lack conflicts, but the comparison proves little unless most have some.
+  expect(findings.filter(({ length }) => length > 0).length).toBeGreaterThan(findings.length / 2);
+});
 
 it("[CNF30] the frames of a drag share transactions, and only those that a conflict needs are decoded", () => {
   const frame = (x, y = 0) => ({ x, y, label: "the label of a shape, which every frame repeats" });
