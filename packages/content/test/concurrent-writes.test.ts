@@ -157,6 +157,21 @@ describe("a write that meets concurrent edits", () => {
     Y.applyUpdate(here, write(there, "Keep.", { base }));
     expect(read(here)).toBe("Keep.\n\nNote:\n");
   });
+
+  it("[EDT90] keeps typing in a removed block once if only one peer knows the typing before it", () => {
+    const base = typed(paragraph("Keep."), paragraph("Give 10 mg until Monday."));
+    const user = copyOf(base);
+    const dose = user.getXmlFragment("default").get(1).get(0);
+    dose.insert(17, "Friday ");
+    const here = copyOf(user);
+    dose.insert(24, "or ");
+    dose.insert(10, " daily");
+    const there = copyOf(user);
+    write(here, "Keep.", { base });
+    write(there, "Keep.", { base });
+    Y.applyUpdate(here, Y.encodeStateAsUpdate(there));
+    expect(outline(here)).toBe('paragraph("Keep."), paragraph(" daily Friday or ")');
+  });
 });
 
 describe("the marks of a write", () => {

@@ -305,9 +305,10 @@ class Planner {
     else if (isRichText(type)) this.#stranded.set(type, [...(this.#stranded.get(type) ?? []), { units, ids }]);
   }
 
-  /** `inherited` is the formatting that the place has. */
-  #copyUnits(units: readonly CurrentUnit[], place: Place, inherited: Formats): void {
+  /** Returns the id of the first copy. `inherited` is the formatting that the place has. */
+  #copyUnits(units: readonly CurrentUnit[], place: Place, inherited: Formats): Y.ID | null {
     const { items } = this.#plan;
+    let start: Y.ID | null = null;
     let client = 0;
     for (let first = 0, end = 1; first < units.length; first = end++) {
       const { id, item, isLive } = units[first]!;
@@ -317,6 +318,7 @@ class Planner {
       if (!Y.compareIDs(units[first - 1]?.id ?? null, offsetId(id, -1))) client = items.open(id, place);
       const content = isLive ? slice(item, id.clock - item.id.clock, end - first) : new Y.ContentDeleted(end - first);
       const copy = items.add(client, place, content);
+      start ??= copy;
       if (!isLive) continue;
       this.#plan.copied.push([{ id, length: end - first }, copy]);
       for (let at = first; at < end; at++) this.#format(offsetId(copy, at - first), inherited, units[at]!.formats);
@@ -325,6 +327,7 @@ class Planner {
       this.#carryEntries(nested, copy);
       this.#copyUnits(this.#edits.unitsOf(nested), { parent: copy, left: null, right: null }, {});
     }
+    return start;
   }
 
   #addSpace(typed: readonly CurrentUnit[], place: Place): void {
@@ -377,16 +380,25 @@ class Planner {
       if (!needed.has(child) && !isRequired) continue;
       inside.left = this.#recreate(child, { parent, left: null, right: null, ids: rank(at, children.length) }, needed);
     }
+    this.#copyStranded(stranded, inside);
+    return parent;
+  }
+
+  /** No copy refers to another insertion, so each keeps its id if the insertion before it arrives later. */
+  #copyStranded(stranded: readonly Insertion[], inside: Place): void {
+    const { late } = this.#edits.states;
+    // Late typing can land inside the opening mark of an earlier copy, so it switches each such mark on or off.
+    const marks = stranded.flatMap(({ units }) => Object.keys(units[0]!.formats));
+    const unknown = Object.fromEntries(marks.map((mark) => [mark, "unknown"]));
     let last = "";
     for (const { units, ids } of stranded) {
-      const where = { ...inside, ids };
       const live = units.filter(({ isLive }) => isLive);
+      const isLate = late !== undefined && live.some(({ id }) => Y.isDeleted(late.added, id));
+      const start = this.#copyUnits(units, { ...inside, ids }, isLate ? unknown : {});
       // The older words between two insertions are gone.
-      if (/\S{2}/.test(last + live[0]!.text)) this.#addSpace(units, where);
-      this.#copyUnits(units, where, {});
+      if (/\S{2}/.test(last + live[0]!.text)) this.#addSpace(units, { ...inside, right: start, ids });
       last = live.at(-1)!.text;
     }
-    return parent;
   }
 
   #formerPlace(type: SharedType): Place {

@@ -1,6 +1,8 @@
 /** Many late corrections in one run. `TEST_SEEDS="$(seq 20)"` selects the seeds. */
-import { expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import * as Y from "yjs";
 import { LONG, seeds } from "@yarrow/testing/rounds";
+import { startSharedPeer } from "../peers.ts";
 import { OPERATIONS } from "./operations.ts";
 import { Run } from "./run.ts";
 
@@ -28,3 +30,49 @@ it.each(SEEDS)(
     expect([...run.ledger.pages.values()].filter((page) => isMerged(page) && page.isRestored)).toEqual([]);
   },
 );
+
+describe("late corrections in a removed block, of which the peer merges a later one first", () => {
+  const MARKDOWN = { format: "markdown", root: "default" };
+  let shared;
+  beforeAll(async () => {
+    shared = await startSharedPeer({});
+  });
+  afterAll(() => shared.close());
+
+  /** Each delta is merged before the next one arrives. Resolves to the page's Markdown and its conflicts. */
+  async function correct(name, dose, deltas) {
+    const { peer } = shared;
+    await peer.write(name, `Keep.\n\n${dose}`, MARKDOWN);
+    const user = new Y.Doc();
+    Y.applyUpdate(user, (await peer.show(name)).update);
+    await peer.write(name, "Keep.", { ...MARKDOWN, base: (await peer.read(name, MARKDOWN)).base });
+    let conflicts;
+    for (const delta of deltas) {
+      const before = Y.encodeStateVector(user);
+      user.getXmlFragment("default").get(1).get(0).applyDelta(delta);
+      await peer.importUpdate(name, Y.encodeStateAsUpdate(user, before));
+      conflicts = await peer.conflicts({ name });
+    }
+    return { content: (await peer.read(name, MARKDOWN)).content, conflicts };
+  }
+
+  it("[EDT300] leave a word whole that was merged in part", async () => {
+    const page = await correct("word", "Give 10 mg until Monday.", [
+      [{ retain: 17 }, { delete: 6 }, { insert: "Fri" }],
+      [{ retain: 5 }, { delete: 2 }, { insert: "25" }, { retain: 13 }, { insert: "day" }],
+    ]);
+    expect(page).toEqual({ content: "Keep.\n\n25 Friday\n", conflicts: [] });
+  });
+
+  it("[EDT300] keep their own marks", LONG, async () => {
+    // The order of a mark and a copy depends on their ids, which differ from page to page.
+    for (let count = 0; count < PAGES; count++) {
+      const page = await correct(`marks-${count}`, "Give this one 10 mg **by Monday.**", [
+        [{ retain: 23 }, { delete: 6 }, { insert: "Friday", attributes: { bold: {} } }],
+        [{ retain: 14 }, { delete: 2 }, { insert: "25" }],
+        [{ retain: 16 }, { insert: "0" }],
+      ]);
+      expect(page).toEqual({ content: "Keep.\n\n250 **Friday**\n", conflicts: [] });
+    }
+  });
+});
