@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
-import { settle, startLine, startPeer, until } from "@yarrow/core/test/peers.ts";
+import { settle, startLine, startPeer, temporaryFolder, until } from "@yarrow/core/test/peers.ts";
 import { collection } from "../../src/collection.ts";
 import { Wire, keptTexts, openConnected, startClient, storedText, textOf } from "../clients.ts";
 
@@ -82,6 +82,25 @@ describe("a site that lacks the end of the name's earlier document", () => {
     client.reconnect();
     await until(() => isTurnedAway(note));
     expect([await storedText(office, NAME), read(note)]).toEqual(["old", "new"]);
+  });
+
+  it("[INC120] turns the new document away after a restart, although it dials no peer", async () => {
+    const options = { cluster: "test", discovery: false, query: false };
+    const data = temporaryFolder();
+    const stopped = await startPeer({ ...options, data });
+    const shop = await startPeer({ ...options, peers: [stopped.url] });
+    await settle(stopped, shop);
+    await shop.pauseLinks(true);
+    await stopped.close();
+    await write(shop, "old");
+    await shop.delete(NAME);
+    await write(shop, "new");
+    const office = await startPeer({ ...options, data });
+    const wire = await Wire.to(shop);
+    const note = await openConnected({ peers: [wire.url, office.url] }, NAME);
+    wire.cut();
+    await until(async () => isTurnedAway(note) || (await storedText(office, NAME)) === "new");
+    expect(await storedText(office, NAME)).toBeUndefined();
   });
 
   it("[INC120] serves a tab that has no content yet", async () => {

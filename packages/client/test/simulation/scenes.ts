@@ -651,6 +651,16 @@ export const SCENES = {
     "calm",
     ["patch", WHOLE_LIST],
   ],
+  "a site that is restored from before a name's deletion deletes the later record that a document brings": [
+    "split",
+    ["recycle", AT_SHOP],
+    ["officePatch", AT_SHOP],
+    ["move", AT_SHOP],
+    "openDocument",
+    "restore",
+    ["move", { site: 0, pauseMs: 20_000 }],
+    "officeDelete",
+  ],
   "a record is created again behind a deletion that is then refused": [
     "officePatch",
     "open",

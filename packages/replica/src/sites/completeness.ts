@@ -16,6 +16,8 @@ export function mayLag(parts: Parts, listed: readonly ReplicaLinkStatus[]): bool
   const links = listed.filter(({ trouble }) => trouble?.code !== "YARROW_LINK_SELF");
   if (links.some(({ equal }) => !equal)) return true;
   const linked = new Set(links.map(({ peerId }) => peerId));
+  // A site dials this peer, so after a restart only the list of sites shows that its link is missing.
+  for (const { peerId, isSite } of parts.sites.list.all()) if (isSite && !linked.has(peerId)) return true;
   const known = knownPeers(parts);
   return parts.highWater.met().some((peerId) => known.has(peerId) && !linked.has(peerId));
 }
