@@ -203,13 +203,16 @@ export class Ledger {
     return patches.filter(isCertain).flatMap(({ patch }) => wordsIn(patch.marks).filter((word) => unsaved.has(word)));
   }
 
-  /** `before` and `after` are the contents of the erasing peer, and `incarnation` is that of the name afterwards. */
-  erased(name, incarnation, before, after): void {
+  /**
+   * `before` and `after` are the contents of the erasing peer, and `incarnation` is that of the name afterwards. `known` has
+   * that peer's incarnation of each name.
+   */
+  erased(name, incarnation, before, after, known): void {
     const spared = new Set(wordsOf(after.filter((entry) => entry.name !== name)));
     const earlier = this.changes.filter((change) => change.name === name).flatMap(({ words }) => words);
     const words = new Set(wordsOf(before, name)).difference(spared);
     const removed = new Set(wordsOf(before)).difference(spared);
-    this.erasures.push({ name, incarnation, words, spared, earlier: [...earlier, ...removed] });
+    this.erasures.push({ name, incarnation, words, spared, known, earlier: [...earlier, ...removed] });
   }
 
   isAcknowledged({ promise, tab }): boolean {
@@ -287,7 +290,8 @@ export class Ledger {
   }
 
   /** A later change under the name counts only if it was made on the erased record, or at a peer that still had it. */
-  #discardedBy({ name, incarnation, spared, earlier }): Set<string> {
+  #discardedBy(erasure): Set<string> {
+    const { name, incarnation, spared, earlier } = erasure;
     const unaware = this.#arrivals.filter((arrival) => arrival.name === name && arrival.incarnation < incarnation);
     const discarded = new Set([...earlier, ...unaware.flatMap(({ words }) => words)]).difference(spared);
     // The erasure follows a concurrent rename, also into another record that was given the same name.
@@ -296,9 +300,22 @@ export class Ledger {
     );
     for (const arrival of this.#arrivals)
       if (places.some((place) => isSameRecord(place, arrival))) for (const word of arrival.words) discarded.add(word);
+    for (const word of this.#renamedInto(erasure)) discarded.add(word);
     for (const { shown, appliedTo, words } of this.changes)
       if ([...shown, ...appliedTo].some((word) => discarded.has(word))) for (const word of words) discarded.add(word);
     return discarded;
+  }
+
+  /**
+   * A rename writes its target, so a concurrent erasure of that name discards the record, although the erasing peer still
+   * had it under the old name. A record that was also given another name survives there.
+   */
+  #renamedInto({ name, incarnation, known }): string[] {
+    const isConcurrent = (one) => one.incarnation < incarnation && known.get(one.name) <= one.source;
+    const isForked = (one) =>
+      this.renames.some((other) => other.name === one.name && other.source === one.source && other.target !== name);
+    const renames = this.renames.filter((one) => one.target === name && isConcurrent(one) && !isForked(one));
+    return renames.flatMap(({ words }) => words);
   }
 
   #of(device, name) {

@@ -661,6 +661,13 @@ export const SCENES = {
     ["move", { site: 0, pauseMs: 20_000 }],
     "officeDelete",
   ],
+  "a record is renamed to a name that the other site has erased": [
+    "officePatch",
+    ["recycle", { name: "jobs/a/2" }],
+    "split",
+    ["erase", { name: "jobs/a/2" }],
+    ["rename", { ...AT_SHOP, target: "jobs/a/2" }],
+  ],
   "a record is created again behind a deletion that is then refused": [
     "officePatch",
     "open",

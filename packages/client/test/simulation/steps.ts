@@ -6,6 +6,7 @@ import { oneOf } from "./chance.ts";
 import { checkSavedLists, findLastCopies } from "./checks.ts";
 import { forget } from "./forget.ts";
 import { WEAK } from "./network.ts";
+import { NAMES } from "./plan.ts";
 import { HOURS_MAX } from "./sites.ts";
 import { LISTS } from "./tab.ts";
 import { jump, now, pass } from "./time.ts";
@@ -129,7 +130,7 @@ const OFFICE_STEPS = {
     if (!(await atOffice(world, site, `renames ${name} to ${target}`, (peer) => peer.rename(name, target)))) return;
     const words = wordsOf(await sites.contents(site), target);
     ledger.arrived(words, target, incarnation, true);
-    ledger.renames.push({ name, source, target });
+    ledger.renames.push({ name, source, target, incarnation, words });
     world.renameTargets.add(target);
     for (const word of words) world.renamedWords.add(word);
   },
@@ -149,7 +150,8 @@ const OFFICE_STEPS = {
     // The site has had the rename's first commit, and has reported that the content survives under the new name.
     if (unheard.some(({ target }) => renamedTo.includes(target)))
       for (const word of wordsOf(before, name)) world.renamedWords.add(word);
-    if (incarnation > earlier) ledger.erased(name, incarnation, before, after);
+    const known = new Map(NAMES.map((one) => [one, sites.incarnation(site, one)]));
+    if (incarnation > earlier) ledger.erased(name, incarnation, before, after, known);
   },
 
   /** A whole record comes and goes, perhaps without a device noticing. */
