@@ -1,6 +1,7 @@
 /** `npm run tidy`: prints the package dependency graph and checks the house rules listed in `tidy/rules.ts`. */
 import { fileURLToPath } from "node:url";
 import { judgeReference } from "./docs/reference.ts";
+import { judgeBrowserLevel } from "./tidy/browser-level.ts";
 import { drawLayers } from "./tidy/layers.ts";
 import { judge } from "./tidy/rules.ts";
 import type { Outcome } from "./tidy/rules.ts";
@@ -9,9 +10,10 @@ import { readWorkspace } from "./tidy/workspace.ts";
 /** Violations printed per rule. The rest are only counted. */
 const SHOWN_MAX = 40;
 
-const workspace = readWorkspace(fileURLToPath(new URL("..", import.meta.url)));
+const root = fileURLToPath(new URL("..", import.meta.url));
+const workspace = readWorkspace(root);
 console.log(`Layers (a package may import only packages listed before it)\n${drawLayers(workspace)}\n\nHouse rules`);
-const outcomes = [...judge(workspace), await judgeReference(workspace)];
+const outcomes = [...judge(workspace), await judgeBrowserLevel(root), await judgeReference(workspace)];
 for (const outcome of outcomes) print(outcome);
 const failed = outcomes.filter(({ violations }) => violations.length > 0);
 if (failed.length > 0) {

@@ -93,7 +93,7 @@ function parseModules(files: ReadonlyMap<string, string>): Map<string, Module> {
 }
 
 /** Parses one module and lists its static imports, re-exports and dynamic imports. */
-function parseModule(path: string, text: string): Module {
+export function parseModule(path: string, text: string): Module {
   // Raw transfer builds the same tree without JSON, in half the time.
   const { program, module, errors } = parseSync(path, text, { rawTransfer: rawTransferSupported() });
   const [error] = errors;
