@@ -119,7 +119,6 @@ export default defineConfig({
     setupFiles: ["scripts/test/shared-process.ts"],
     // A sequencer would silently override the flag that shuffles the files.
     sequence: process.argv.includes("--sequence.shuffle.files") ? {} : { sequencer: EarlyFoldersFirst },
-    // `npm test` selects the projects by the tier at the start of their names.
     projects: [
       project("tests-first", 0, FIRST, END_TO_END),
       project("e2e-first", 0, named("*.first.e2e.test.ts"), []),

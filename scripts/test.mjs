@@ -2,10 +2,10 @@
  * `npm test`: installs, builds, runs all checks and tests, and prints a summary table.
  *
  * It starts on the machine's Node before anything is installed, so it uses no dependencies. Each step then runs
- * on the Node version that the install provides. `--checks-only` skips the tests. `--all`, used by CI, adds the slowest
- * parts: installing the package into empty folders, comparing it with the previous release, all rounds of the randomized
+ * on the Node version that the install provides. `--checks-only` skips the tests. `--all` adds the slowest
+ * work: installing the package into empty folders, comparing it with the previous release, all rounds of the randomized
  * tests, the tests that are marked `LONG` (`@yarrow/testing`), and the end-to-end tier (`*.e2e.test.ts`).
- * `--part=NAME` runs one part of `--all`, as `.ci/run NAME` does.
+ * `--part=NAME,NAME` runs some parts of `--all`, and `--gate` what CI runs on every push. `test-parts.mjs` declares both.
  * `--shuffle` runs the test files in random order and prints the seed, which `--shuffle=SEED` uses again.
  * `--changed` runs only the test files that the changes since `main`, or since `--changed=COMMIT`, can affect.
  */
@@ -23,9 +23,10 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { delimiter, join } from "node:path";
+import { delimiter, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { stripVTControlCharacters } from "node:util";
+import { planOf } from "./test-plan.mjs";
 import { describeTimes } from "./test-times.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
@@ -42,8 +43,8 @@ const env = {
 const memoryBytesMin = 2 ** 30;
 /** Lines printed from a failed step's output. The full output is saved in test-results. */
 const shownLinesMax = 300;
-/** Catches a step that hangs. On a busy machine the tests alone can take over an hour. */
-const stepLimitMs = 86 * 60_000;
+/** Catches a step that hangs. It is twice the time that a part may take, and a run gets it for each of its parts. */
+const minutesPerPartMax = 60;
 
 const install = { name: "install", command: "npm", args: ["run", "--silent", "setup"], counts: true };
 // The compiler is a Go program, which by default spends a fifth of its time collecting garbage.
@@ -74,47 +75,34 @@ const stepsOfPackage = [
   { name: "previous manual", command: "node", args: ["apps/acceptance/releases/previous-manual.ts", packed] },
 ];
 const site = { name: "site", command: "npm", args: ["--prefix", "apps/site", "run", "--silent", "build"] };
-const testsReport = join(results, "vitest.json");
-const timesReport = join(results, "times.json");
-const tests = {
-  name: "tests",
-  command: "vitest",
-  args: ["run", "--reporter=json", `--outputFile.json=${testsReport}`, "--reporter=./scripts/test/times-reporter.ts"],
-  judge: judgeTests,
+/** The two runs of Vitest, by the plan's list of their files. Only the gate has both. */
+const forms = {
+  short: {
+    name: "quick tests",
+    args: ["--reporter=dot", "--silent=passed-only", "--tags-filter=!long"],
+    counts: true,
+  },
+  full: { name: "tests", args: ["--reporter=default"], env: { TEST_ALL: "1" }, streams: true },
 };
-
-/** What runs after the install and the build. `projects` are those of `vitest.config.ts`. */
-const parts = {
-  checks: { checks: true, site: true },
-  tests: { projects: "tests*" },
-  e2e: { projects: "e2e*", pack: true, packages: true },
-  deploy: { projects: "deploy", pack: true },
-};
-const quick = { checks: true, projects: "tests*" };
-const everything = { checks: true, projects: "*", pack: true, packages: true, site: true };
+const reportOf = (form) => join(results, `vitest-${form}.json`);
+const timesOf = (form) => join(results, `times-${form}.json`);
 
 /** The test files that `--changed` has selected. Without it, this is undefined and all files run. */
 let selectedFiles;
+let stepMinutesMax = minutesPerPartMax;
 
 process.exitCode = await main(process.argv.slice(2));
 
 async function main(args) {
-  const known = /^--(checks-only|all|part=(checks|tests|e2e|deploy)|shuffle(=\d+)?|changed(=.+)?)$/;
-  const unknown = args.find((arg) => !known.test(arg));
-  if (unknown !== undefined) {
-    const usage =
-      "npm test [-- --checks-only] [--all] [--part=checks|tests|e2e|deploy] [--shuffle[=SEED]] [--changed[=COMMIT]]";
-    console.error(`unknown argument ${unknown}; usage: ${usage}`);
+  let plan;
+  try {
+    plan = planOf(args);
+  } catch (error) {
+    console.error(error.message);
     return 2;
   }
-  const shuffle = args.find((arg) => arg.startsWith("--shuffle"));
-  if (shuffle !== undefined) {
-    const seed = shuffle.split("=")[1] ?? Date.now();
-    console.log(`The test files are shuffled with the seed ${seed}.`);
-    tests.args.push("--sequence.shuffle.files", `--sequence.seed=${seed}`);
-  }
-  const part = args.includes("--checks-only") ? "checks" : args.find((arg) => arg.startsWith("--part="))?.slice(7);
-  const plan = parts[part] ?? (args.includes("--all") ? everything : quick);
+  stepMinutesMax *= Math.max(1, plan.parts.length);
+  const order = orderOfFiles(args);
   rmSync(results, { recursive: true, force: true });
   mkdirSync(packedFolder, { recursive: true });
   const startedAt = performance.now();
@@ -123,15 +111,25 @@ async function main(args) {
   if (done[0].ok) {
     const changed = args.find((arg) => arg.startsWith("--changed"));
     if (changed !== undefined) done.push(await run(selection(changed.slice("--changed=".length) || "main")));
-    done.push(...(await runPlan(plan)));
+    done.push(...(await runPlan(plan, order)));
   }
-  if (existsSync(timesReport)) console.log(describeTimes(JSON.parse(readFileSync(timesReport, "utf8")), root));
+  for (const times of Object.keys(forms).map(timesOf).filter(existsSync))
+    console.log(describeTimes(JSON.parse(readFileSync(times, "utf8")), root));
   report(done, performance.now() - startedAt);
-  if (plan === quick) console.log("`npm test -- --all` also runs the long and the end-to-end tests.");
-  if (part === undefined && env.YARROW_TEST_DEPLOY === undefined)
-    console.log("`.ci/run deploy` runs the deployment tests.");
+  if (plan.kind === "quick") console.log("`npm test -- --all` also runs the long and the end-to-end tests.");
+  if (plan.parts.includes("deploy") && env.YARROW_TEST_DEPLOY === undefined)
+    console.log("`.ci/run release deploy` runs the deployment tests.");
   writeFileSync(join(results, "steps.json"), `${JSON.stringify(done, undefined, 2)}\n`);
   return done.every((step) => step.ok) ? 0 : 1;
+}
+
+/** Vitest's arguments for `--shuffle`. */
+function orderOfFiles(args) {
+  const shuffle = args.find((arg) => arg.startsWith("--shuffle"));
+  if (shuffle === undefined) return [];
+  const seed = shuffle.split("=")[1] ?? Date.now();
+  console.log(`The test files are shuffled with the seed ${seed}.`);
+  return ["--sequence.shuffle.files", `--sequence.seed=${seed}`];
 }
 
 /** The step that narrows the tests to the affected files. If it fails, they all run. */
@@ -146,28 +144,44 @@ function selection(commit) {
   return { name: "selection", command: "node", args: ["scripts/changed.ts", commit], judge };
 }
 
-async function runPlan(plan) {
-  const isFull = plan !== quick;
-  const checked = runInOrder(plan.checks ? checksOfSources : []);
+async function runPlan(plan, order) {
+  const has = (name) => plan.steps.includes(name);
+  const checked = runInOrder(has("checks") ? checksOfSources : []);
   const built = await run(build);
   // The remaining steps use the build, and would bury its error under their own.
   if (!built.ok) return [built, ...(await checked)];
   env.TEST_THREADS_URL = new URL("../apps/peer/dist/", import.meta.url).href;
-  if (isFull) env.TEST_ALL = "1";
   // The site comes after the checks, which would read its temporary files.
-  const checkedAfterBuild = runInOrder([...(plan.checks ? checksAfterBuild : []), ...(plan.site ? [site] : [])]);
-  const packing = await runInOrder(plan.pack ? [pack] : []);
-  if (plan.pack) env.YARROW_TEST_PACKED = packedFolder;
+  const checkedAfterBuild = runInOrder([...(has("checks") ? checksAfterBuild : []), ...(has("site") ? [site] : [])]);
+  const needsPack = plan.full.length > 0;
+  const packing = await runInOrder(needsPack ? [pack] : []);
+  if (needsPack) env.YARROW_TEST_PACKED = packedFolder;
   // These run concurrently: installs wait for the network, tests wait for timers, and most checks use one core.
-  const lanes = [plan.packages ? stepsOfPackage : []];
-  if (plan.projects !== undefined && selectedFiles?.length !== 0) {
-    const form = isFull ? ["--reporter=default"] : ["--reporter=dot", "--silent=passed-only", "--tags-filter=!long"];
-    const args = [...tests.args, `--project=${plan.projects}`, ...form];
-    // The selected files may all belong to another tier.
-    if (selectedFiles !== undefined) args.push("--passWithNoTests", ...selectedFiles);
-    lanes.push([{ ...tests, args, streams: isFull, counts: !isFull, env: { TMPDIR: folderInMemory() ?? tmpdir() } }]);
-  }
+  const lanes = [
+    stepsOfPackage.filter(({ name }) => has(name)),
+    Object.keys(forms).flatMap((form) => stepOfTests(form, plan[form], order) ?? []),
+  ];
   return [built, ...packing, ...(await Promise.all([checked, checkedAfterBuild, ...lanes.map(runInOrder)])).flat()];
+}
+
+/** Returns undefined if no file is left to run. */
+function stepOfTests(form, planned, order) {
+  const files = planned.filter((file) => selectedFiles?.includes(file) ?? true);
+  if (files.length === 0) return undefined;
+  const reporters = [
+    "--reporter=json",
+    `--outputFile.json=${reportOf(form)}`,
+    "--reporter=./scripts/test/times-reporter.ts",
+  ];
+  // The selected files may all need a program that this machine lacks.
+  const mayBeEmpty = selectedFiles === undefined ? [] : ["--passWithNoTests"];
+  return {
+    ...forms[form],
+    command: "vitest",
+    args: ["run", ...reporters, ...forms[form].args, ...order, ...mayBeEmpty, ...files],
+    env: { ...forms[form].env, TEST_TIMES_REPORT: timesOf(form), TMPDIR: folderInMemory() ?? tmpdir() },
+    judge: (verdict) => judgeTests(verdict, form, files),
+  };
 }
 
 /**
@@ -238,9 +252,9 @@ function execute(step) {
     const end = () => killGroup(child.pid);
     const onSignal = () => process.exit(130);
     const limit = setTimeout(() => {
-      chunks.push(Buffer.from(`\nstopped: exceeded the time limit of ${stepLimitMs / 60_000} minutes\n`));
+      chunks.push(Buffer.from(`\nstopped: exceeded the time limit of ${stepMinutesMax} minutes\n`));
       end();
-    }, stepLimitMs);
+    }, stepMinutesMax * 60_000);
     process.once("SIGINT", onSignal).once("SIGTERM", onSignal).once("exit", end);
     child.stdout?.on("data", (chunk) => chunks.push(chunk));
     child.stderr?.on("data", (chunk) => chunks.push(chunk));
@@ -263,23 +277,29 @@ function killGroup(pid) {
   }
 }
 
-/** Checks the vitest report. Running no tests fails, except after a selection. So does an unexpected skip in CI. */
-function judgeTests(verdict) {
-  if (!existsSync(testsReport)) return { ok: false, note: "the runner wrote no report" };
+/**
+ * Checks the vitest report. Running no tests fails, except after a selection. In CI, so does an unexpected skip, and a
+ * file that should run in full but that `vitest.config.ts` has left out because a program is missing.
+ */
+function judgeTests(verdict, form, files) {
+  if (!existsSync(reportOf(form))) return { ok: false, note: "the runner wrote no report" };
   const { numPassedTests, numFailedTests, numPendingTests, numTodoTests, numTotalTests, testResults } = JSON.parse(
-    readFileSync(testsReport, "utf8"),
+    readFileSync(reportOf(form), "utf8"),
   );
-  const isLeftForAll = ({ tags }) => env.TEST_ALL === undefined && tags.includes("long");
+  const isLeftForAll = ({ tags }) => form === "short" && tags.includes("long");
   const long = testResults.flatMap((file) => file.assertionResults).filter(isLeftForAll).length;
-  const left = numPendingTests + numTodoTests - long;
+  const skipped = numPendingTests + numTodoTests - long;
+  const reported = new Set(testResults.map(({ name }) => relative(root, name)));
+  const missing = form === "full" && process.env.CI ? files.filter((file) => !reported.has(file)) : [];
   const note = [
     `${numPassedTests} passed, ${numFailedTests} failed`,
-    ...(left > 0 ? [`${left} skipped`] : []),
+    ...(skipped > 0 ? [`${skipped} skipped`] : []),
     ...(long > 0 ? [`${long} left for --all`] : []),
+    ...missing.map((file) => `${file} did not run`),
   ].join(", ");
-  const skipped = left > 0 && Boolean(process.env.CI);
+  const isComplete = missing.length === 0 && (skipped === 0 || !process.env.CI);
   const hasRun = numTotalTests > 0 || selectedFiles !== undefined;
-  return { ok: verdict.ok && hasRun && !skipped, note: verdict.note ? `${note}; ${verdict.note}` : note };
+  return { ok: verdict.ok && hasRun && isComplete, note: verdict.note ? `${note}; ${verdict.note}` : note };
 }
 
 function report(done, totalMs) {

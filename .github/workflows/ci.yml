@@ -1,3 +1,4 @@
+# The gate, and the smoke test on other systems. all-tests.yml runs every test.
 name: CI
 
 on:
@@ -10,35 +11,25 @@ permissions:
   contents: read
 
 jobs:
-  test:
-    name: ${{ matrix.part }}
-    strategy:
-      fail-fast: false
-      matrix:
-        part: [checks, tests, e2e, deploy]
+  gate:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 45
     container:
       image: node:26-bookworm
-      # The deployment tests need root on Debian 12, and create network and mount namespaces.
-      options: --privileged --init
+      options: --init
     steps:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
           # The tests with the previous release build it from the history.
           fetch-depth: 0
-      - uses: mamba-org/setup-micromamba@v3
-        if: matrix.part != 'checks'
-        with:
-          init-shell: none
       # The checkout belongs to the runner's user, and the tests run git in it as root.
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - run: .ci/run ${{ matrix.part }}
+      - run: .ci/run
       - if: failure()
         uses: actions/upload-artifact@v7
         with:
-          name: test-results-${{ matrix.part }}
+          name: test-results-gate
           path: test-results
           overwrite: true
 

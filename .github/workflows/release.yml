@@ -38,8 +38,12 @@ jobs:
     needs: names
     uses: ./.github/workflows/ci.yml
 
+  all-tests:
+    needs: names
+    uses: ./.github/workflows/all-tests.yml
+
   build:
-    needs: [names, test]
+    needs: [names, test, all-tests]
     runs-on: ubuntu-24.04
     env:
       REGISTRY: ${{ needs.names.outputs.registry }}

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
+import { GATE, PARTS } from "../test-parts.mjs";
 
 const PASSED = { status: "passed", assertionResults: [{ status: "passed" }, { status: "passed" }] };
 const FAILED = {
@@ -63,14 +64,34 @@ test("the tests of a CI run know that it is one", () => {
   expect(runCi('echo "CI is $CI"').stdout).toContain("CI is true\n");
 });
 
-test("a CI run leaves nothing out", () => {
-  expect(runCi('echo "asked for $1"').stdout).toContain("asked for --all\n");
+test("the gate counts the tests of both its runs", () => {
+  const short = writing(good, 0).replace("vitest", "vitest-short").replace("exit 0", "");
+  const { stdout } = runCi(short + writing(reportOf(1, 1, [FAILED]), 1).replace("vitest", "vitest-full"));
+  expect(stdout.trimEnd().split("\n").at(-1)).toBe("3 passed, 1 failed");
 });
 
-test.for(["tests", "e2e", "deploy"])("the part %s prepares and runs only itself", (part) => {
-  const { stdout } = runCi('echo "asked for $*"', undefined, 'echo "prepared $1"', [part]);
-  expect(stdout).toContain(`prepared ${part}\n`);
-  expect(stdout).toContain(`asked for --all --part=${part}\n`);
+test("a CI run without arguments prepares and runs the gate", () => {
+  const { stdout } = runCi('echo "asked for $*"', undefined, 'echo "prepared $*"');
+  expect(stdout).toContain(`prepared ${GATE.programs.join(" ")}\n`);
+  expect(stdout).toContain("asked for --gate\n");
+});
+
+test("a CI run before a release leaves nothing out", () => {
+  const { stdout } = runCi('echo "asked for $*"', undefined, 'printf "prepared %s\\n" "$@"', ["release"]);
+  const programs = new Set(Object.values(PARTS).flatMap((part) => part.programs));
+  expect(new Set(stdout.match(/(?<=^prepared ).*/gm))).toEqual(programs);
+  expect(stdout).toContain("asked for --all\n");
+});
+
+test.for(Object.keys(PARTS))("the part %s prepares and runs only itself", (part) => {
+  const { stdout } = runCi('echo "asked for $*"', undefined, 'echo "prepared $*"', ["release", part]);
+  expect(stdout).toContain(`prepared ${PARTS[part].programs.join(" ")}\n`);
+  expect(stdout).toContain(`asked for --part=${part}\n`);
+});
+
+test("several parts share one run", () => {
+  const { stdout } = runCi('echo "asked for $*"', undefined, "true", ["release", "engine", "client"]);
+  expect(stdout.match(/^asked for .*/gm)).toEqual(["asked for --part=engine,client"]);
 });
 
 test("the part checks counts its steps", () => {
@@ -79,13 +100,15 @@ test("the part checks counts its steps", () => {
       { name: "build", ok: true },
       { name: "lint", ok },
     ]);
-  const run = (ok) => runCi(writing(steps(ok), 0).replace("vitest", "steps"), undefined, "true", ["checks"]);
+  const run = (ok) => runCi(writing(steps(ok), 0).replace("vitest", "steps"), undefined, "true", ["release", "checks"]);
   expect(run(true)).toMatchObject({ status: 0, stdout: expect.stringMatching(/\n2 passed, 0 failed\n$/) });
   expect(run(false)).toMatchObject({ status: 1, stdout: expect.stringMatching(/failed: lint\n1 passed, 1 failed\n$/) });
 });
 
 test("an unknown part is refused", () => {
   expect(runCi("exit 0", undefined, "true", ["lint"]).status).toBe(2);
+  const refused = runCi("exit 0", undefined, 'echo "prepared"', ["release", "engine", "lint"]);
+  expect(refused).toMatchObject({ status: 2, stdout: "", stderr: expect.stringContaining('unknown part "lint"') });
 });
 
 test("a CI run fails if the S3 server does not start, and still runs the other tests", () => {
@@ -98,7 +121,7 @@ test("a CI run fails if the S3 server does not start, and still runs the other t
 function runCi(script: string, staleReport?: string, prepare = "true", args: string[] = []) {
   const root = mkdtempSync(join(tmpdir(), "yarrow-ci-"));
   onTestFinished(() => rmSync(root, { recursive: true }));
-  for (const path of [".ci/run", "scripts/count.mjs"]) {
+  for (const path of [".ci/run", "scripts/count.mjs", "scripts/test-parts.mjs", "scripts/test-plan.mjs"]) {
     cpSync(fileURLToPath(new URL(`../../${path}`, import.meta.url)), join(root, path));
   }
   writeFileSync(join(root, "package.json"), JSON.stringify({ scripts: { test: "sh ./pretend.sh" } }));

@@ -1,6 +1,6 @@
 /**
- * Records when each test file began and ended, for `test-times.mjs`. Vitest's own report leaves out imports and hooks,
- * in which some files spend most of their time.
+ * Records when each test file began and ended, in the file that TEST_TIMES_REPORT names, for `test-times.mjs`. Vitest's
+ * own report leaves out imports and hooks, in which some files spend most of their time.
  */
 import { writeFileSync } from "node:fs";
 import type { Reporter, TestModule } from "vitest/node";
@@ -19,6 +19,6 @@ export default class TimesReporter implements Reporter {
   }
 
   onTestRunEnd(): void {
-    writeFileSync(new URL("../../test-results/times.json", import.meta.url), JSON.stringify(this.#files));
+    writeFileSync(process.env["TEST_TIMES_REPORT"]!, JSON.stringify(this.#files));
   }
 }

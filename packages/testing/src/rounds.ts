@@ -1,4 +1,4 @@
-/** The short and full forms of long tests. `npm test -- --all`, as in CI, runs the full forms. */
+/** The short and full forms of long tests. `npm test -- --all` runs the full forms. */
 export const IS_FULL_RUN = process.env["TEST_ALL"] !== undefined;
 
 /**

@@ -12,7 +12,7 @@ const release = read(".github/workflows/release.yml");
 
 test("actionlint accepts the workflows and their shell scripts", async () => {
   const files = globSync(".github/workflows/*.yml", { cwd: ROOT });
-  expect(files).toHaveLength(2);
+  expect(files).toHaveLength(3);
   // Without shellcheck, actionlint would silently skip the scripts.
   await run(["shellcheck", "--version"]);
   expect(await run(["actionlint", ...files], { cwd: ROOT }).catch(({ stdout, message }) => stdout || message)).toBe("");

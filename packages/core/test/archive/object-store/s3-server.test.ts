@@ -1,6 +1,6 @@
 /**
  * Archive tests against a real S3 server, which checks signatures. They run only if YARROW_TEST_S3 names a bucket, as in
- * `s3://bucket?endpoint=http://127.0.0.1:8333`. `.ci/run` starts such a server, with the fake credentials used here.
+ * `s3://bucket?endpoint=http://127.0.0.1:8333`. `.ci/run release` starts such a server, with the fake credentials used here.
  */
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";

@@ -1,6 +1,6 @@
 /**
  * A real Python client, built on Yrs, edits inside text that the peer wrote. It runs only if YARROW_TEST_PYTHON names a
- * Python that has pycrdt and websockets, which `.ci/run` installs.
+ * Python that has pycrdt and websockets, which `.ci/run release` installs.
  */
 import { execFile } from "node:child_process";
 import { join } from "node:path";
