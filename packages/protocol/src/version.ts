@@ -15,17 +15,13 @@ export const PROTOCOL_VERSION_MIN = 10;
  */
 export const FINGERPRINT_VERSION = 1;
 
-/** Every hello has this bit: the peer answers a `documents-ask` of {@link EXPRESS_ROUND} with small differences only. */
-export const FEATURE_EXPRESS_REPAIR = 4;
+// The feature bits 4 and 32 are retired. Some peers still set or read them, so they must get no other meaning.
 
 /** The feature bit of a peer that wants only the names of file pieces at first, and then asks for them by name. */
 export const FEATURE_PIECES_LAST = 8;
 
 /** The feature bit of a peer that accepts `deflated`. */
 export const FEATURE_COMPRESSION = 16;
-
-/** Every hello has this bit: the peer accepts `kept` and `remainder`. */
-export const FEATURE_RESUMPTION = 32;
 
 /** The round number of anti-entropy messages that belong to no round. Rounds are numbered from 1. */
 export const EXPRESS_ROUND = 0;
