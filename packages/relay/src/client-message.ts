@@ -25,7 +25,6 @@ export const MESSAGE_QUERY_AWARENESS = 3;
 /** Sent alone by Yarrow's client; see `wire/codes.ts` there. */
 const MESSAGE_SYNCED_BEFORE = 119;
 export const MESSAGE_REFUSAL = 118;
-const SETTLES_INVISIBLE = 1;
 
 /** The Yjs encodings of an empty state vector and an empty update. */
 const NO_CLOCKS = Uint8Array.of(0);
@@ -40,7 +39,6 @@ export type ClientMessage =
   | { readonly type: "synced-before" }
   | { readonly type: "incarnation"; readonly incarnation: Incarnation }
   | { readonly type: "own-clients"; readonly clients: readonly number[] }
-  | { readonly type: "settles-invisible" }
   | { readonly type: "reads-refusals" };
 
 /** Returns the known messages of one frame, in order. Errors: YARROW_FRAME_INVALID. */
@@ -91,8 +89,8 @@ function decodeMessage(
     case MESSAGE_SYNCED_BEFORE:
       return reader.remaining === 0 ? { type: "synced-before" } : undefined;
     case MESSAGE_REFUSAL:
-      if (reader.remaining === 0) return { type: "reads-refusals" };
-      return reader.remaining === 1 && reader.byte() === SETTLES_INVISIBLE ? { type: "settles-invisible" } : undefined;
+      // Yarrow's client also sends this type with a further byte, which needs no action.
+      return reader.remaining === 0 ? { type: "reads-refusals" } : undefined;
     default:
       return undefined;
   }

@@ -9,7 +9,6 @@ import { StockClient } from "./stock-client.ts";
 it.each([
   { client: "a stock provider with client=yarrow", messages: [], codes: [] },
   { client: "Yarrow's client", messages: [[118], [118, 1]], codes: [] },
-  { client: "an earlier one, which only a writer can save", messages: [[118]], codes: [4403] },
 ])("[ROL19] $client gets the close codes $codes", ({ messages, codes }) => {
   const site = new Site(1, 0);
   const [author, viewer] = [new StockClient(), new StockClient()];

@@ -24,8 +24,6 @@ export interface Awaited {
   readonly contribution: Contribution;
   /** The document's last log row at the subscriber's latest update. */
   readonly sentAfter: ArrivalSequence;
-  /** See {@link Edit.mustBeStored}. */
-  readonly mustBeStored: boolean;
   readonly deadline: number;
 }
 
@@ -52,7 +50,7 @@ export class ReadersAhead {
   }
 
   /** Further updates from the same subscriber do not extend its deadline. */
-  add({ subscriber, mustBeStored }: Edit, entry: Entry, { clocks, deletes }: Contribution, now: number): void {
+  add({ subscriber }: Edit, entry: Entry, { clocks, deletes }: Contribution, now: number): void {
     const earlier = this.#bySubscriber.get(subscriber);
     const contribution = earlier?.contribution ?? new Contribution();
     // A returning tab sends every deletion that the document has ever had.
@@ -62,7 +60,6 @@ export class ReadersAhead {
       name: entry.name,
       contribution,
       sentAfter: sequenceOf(entry),
-      mustBeStored: mustBeStored === true || earlier?.mustBeStored === true,
       deadline: earlier?.deadline ?? now + this.#timeoutMs,
     });
   }
