@@ -32,7 +32,7 @@ it("[HOST2] consumers, streams and the query index go on under fake timers", asy
   }
   const { token } = await peer.write("n", source(), { format: "markdown", append: true });
   expect(await handled.promise).toBe("n");
-  expect((await peer.search("limes", { after: token })).total).toBe(1);
+  expect((await peer.search("limes", { waitFor: token })).total).toBe(1);
   await peer.close();
 });
 

@@ -225,8 +225,8 @@ describe("show", () => {
     expect(doc.getText("body").toString()).toBe("hello\nworld");
   });
 
-  test("[LAG14] --after waits for a consistency token, and rejects a malformed one", async () => {
-    const refused = refusal(await say(["show", "notes/today", "--after", "none", "--data", a]));
+  test("[LAG14] --wait-for waits for a consistency token, and rejects a malformed one", async () => {
+    const refused = refusal(await say(["show", "notes/today", "--wait-for", "none", "--data", a]));
     expect(refused[0]).toBe(1);
     expect(refused[1]).toContain("YARROW_TOKEN_INVALID");
     const status = await json(["status", "--data", a]);

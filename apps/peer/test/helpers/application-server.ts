@@ -31,7 +31,7 @@ export const asUpdate = (update) => reply(200, "application/octet-stream", updat
 export async function startWiki() {
   const wiki = { pages: new Map(), users: new Map(), stored: new Map(), sites: new Map(), requests: [] };
   const store = async ({ name, token }, site) => {
-    const response = await wiki.sites.get(site).ask("GET", `/documents/${name}?format=update&after=${token}`);
+    const response = await wiki.sites.get(site).ask("GET", `/documents/${name}?format=update&waitFor=${token}`);
     const update = new Uint8Array(await response.arrayBuffer());
     if (!response.ok) return reply(response.status === 404 ? 204 : 500);
     wiki.stored.set(name, update);

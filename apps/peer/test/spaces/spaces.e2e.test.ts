@@ -86,7 +86,7 @@ describe("headquarters and an invited shop", () => {
     await soon(() => hq.text("shop-7/orders")).toBe("twelve crates of lemons");
     await soon(() => hq.yarrow("versions", "list", "shop-7/orders")).toContain("Monday");
     const token = (await shop.yarrow("append", "shop-7/log", "opened", "--token")).trim();
-    expect(await hq.yarrow("show", "shop-7/log", "--after", token)).toContain("opened");
+    expect(await hq.yarrow("show", "shop-7/log", "--wait-for", token)).toContain("opened");
     await soon(async () => (await hq.attempt("verify", "--space", "shop-7", "--deep")).stdout).toMatch(/: equal/);
   });
 

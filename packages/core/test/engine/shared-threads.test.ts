@@ -45,7 +45,7 @@ async function namesIn(peer, name) {
   note.doc.getText("body").insert(0, "x");
   const token = await note.saved();
   return (
-    await peer.query("SELECT name FROM documents ORDER BY 1", [], { after: token, timeoutMs: 60_000 })
+    await peer.query("SELECT name FROM documents ORDER BY 1", [], { waitFor: token, timeoutMs: 60_000 })
   ).rows.flat();
 }
 

@@ -61,7 +61,7 @@ describe.each(["ask", "embedded"])("a running request (%s)", (entry) => {
   const LONG = {
     poll: () => ["GET", "/changes?waitMs=25000"],
     wait: (token) => ["POST", `/wait?token=${forge(token)}&timeoutMs=25000`],
-    read: (token) => ["GET", `/documents/team/a?after=${forge(token)}&timeoutMs=25000`],
+    read: (token) => ["GET", `/documents/team/a?waitFor=${forge(token)}&timeoutMs=25000`],
     upload: () => ["PUT", "/documents/team/a", upload("half").init],
   };
 
@@ -200,7 +200,7 @@ describe("a user limited to one prefix", () => {
     const [own, other] = [await put("team/a", "x"), await put("other", "x")];
     for (const [method, path] of [
       ["POST", "/wait?timeoutMs=0&token="],
-      ["GET", "/documents/team/a?timeoutMs=0&after="],
+      ["GET", "/documents/team/a?timeoutMs=0&waitFor="],
     ]) {
       expect((await ask("ann", method, path + own)).status).toBe(200);
       const answers = [];

@@ -11,9 +11,9 @@ const snippetOf = (text, search) => snippetOfTerms(text, phrasesOf(search).flat(
 const marked = ({ snippet, highlights }) => highlights.map(({ start, end }) => snippet.slice(start, end));
 
 async function writeAll(peer, texts) {
-  let after;
-  for (const [name, text] of Object.entries(texts)) after = await write(peer, name, text);
-  return { after, timeoutMs: 60_000 };
+  let waitFor;
+  for (const [name, text] of Object.entries(texts)) waitFor = await write(peer, name, text);
+  return { waitFor, timeoutMs: 60_000 };
 }
 
 describe("search", () => {
@@ -107,7 +107,7 @@ describe("search", () => {
       "team/7/c": "plan",
     });
     const path = "/search?q=merger+plan&timeoutMs=60000";
-    const before = await (await ask("GET", `${path}&prefix=team/7/&after=${own.after}`)).json();
+    const before = await (await ask("GET", `${path}&prefix=team/7/&waitFor=${own.waitFor}`)).json();
     expect(before).toMatchObject({ total: 2, results: [{ name: "team/7/a", snippet: "merger plan" }, {}] });
     const foreign = await writeAll(peer, {
       "team/7": "merger plan",
@@ -116,7 +116,7 @@ describe("search", () => {
     });
     expect((await peer.search("merger", foreign)).total).toBe(5);
     expect(await (await ask("GET", `${path}&prefix=team/7/`)).json()).toEqual(before);
-    for (const more of ["", "&prefix=team/7", `&prefix=team/7/&after=${foreign.after}`])
+    for (const more of ["", "&prefix=team/7", `&prefix=team/7/&waitFor=${foreign.waitFor}`])
       expect((await ask("GET", path + more)).status).toBe(403);
   });
 });

@@ -36,7 +36,7 @@ test("[APP6] with history: false, no route that reads returns a deleted word", L
   const peer = await startPeer({ authorize: authorize(), authors: true });
   const { since, id, at, token } = await prepare(peer, "memo");
   const searches = ["", "format=update", "update=true", `at=${at}`, `version=${id}`, `since=${id}`];
-  searches.push(`waitMs=0&since=${since}`, `waitMs=0&since=${since}&updates=false`, `q=Public&after=${token}`);
+  searches.push(`waitMs=0&since=${since}`, `waitMs=0&since=${since}&updates=false`, `q=Public&waitFor=${token}`);
   const paths = Object.keys(ROUTES)
     .filter((route) => route.startsWith("GET "))
     .flatMap((route) => searches.map((search) => `${route.slice(4).replace("{name}", "memo")}?${search}`))
@@ -110,7 +110,7 @@ describe("[APP6] a reader has the history only if it is granted", () => {
   test("and reads, lists and searches the current content without it", async () => {
     const peer = await startPeer({ authorize: byPosition, authors: true });
     const { token } = await prepare(peer, "memo");
-    await peer.query("SELECT 1", [], { after: token, timeoutMs: 60_000 });
+    await peer.query("SELECT 1", [], { waitFor: token, timeoutMs: 60_000 });
     const reader = caller(peer, "0");
     for (const request of [
       ...["documents", "files", "conflicts", "authors", "rename"].map((route) => ["GET", `/${route}/memo`]),
@@ -210,7 +210,7 @@ test("[APP6] with history: false, SQL and search read only current content", LON
   await peer.write("other", "Public paper 日本", { format: "text" });
   for (const text of [`Public draft 日本 日曜 ${WORD}`, "Public draft 日本"]) {
     const { token } = await peer.write("memo", text, { format: "text", overwrite: true });
-    await peer.query("SELECT 1", [], { after: token, ...patient });
+    await peer.query("SELECT 1", [], { waitFor: token, ...patient });
   }
   const [owner, guest] = [caller(peer, await sign(true)), caller(peer, await sign(false))];
   const run = async (ask, sql, params) => {

@@ -88,8 +88,8 @@ it(
     ]);
     expect(await host.show("other/planted")).toBeUndefined();
     expect(await refusalOf(`${host.url}/shopping/b?token=ann`)).toMatch(/^4421 /);
-    const { token: after } = await put(space, "shop/own", "more words");
-    expect((await space.query("select name from documents", [], { after, timeoutMs: 60_000 })).rows).toEqual([
+    const { token } = await put(space, "shop/own", "more words");
+    expect((await space.query("select name from documents", [], { waitFor: token, timeoutMs: 60_000 })).rows).toEqual([
       ["shop/own"],
     ]);
     expect((await space.search("words", { timeoutMs: 60_000 })).total).toBe(1);

@@ -41,7 +41,7 @@ describe("large writes", () => {
     const writes = [large("first"), large("second"), peer.write("small", "third", { format: "text" })];
     const results = await Promise.all(writes.map((write, at) => write.finally(() => order.push(at))));
     expect(order.at(-1)).toBe(1);
-    const found = await peer.search("second", { after: results[1].token, timeoutMs: 60_000 });
+    const found = await peer.search("second", { waitFor: results[1].token, timeoutMs: 60_000 });
     expect(found.results.map(({ name }) => name)).toEqual(["second"]);
   });
 });

@@ -24,7 +24,7 @@ it("[QRY37, ERA5] an erasure that waits for a reader lets searches pass, and res
   const erased = erasing.erase("private", { timeoutMs: 600_000 }).catch(({ code }) => code);
   for (const peer of [other, erasing]) {
     const { token } = await peer.write("note", "fresh", TEXT);
-    expect(await peer.search("fresh", { after: token, ...PATIENT })).toMatchObject({ total: 1 });
+    expect(await peer.search("fresh", { waitFor: token, ...PATIENT })).toMatchObject({ total: 1 });
   }
   await erasing.close();
   expect(await erased).toBe("YARROW_PEER_CLOSED");

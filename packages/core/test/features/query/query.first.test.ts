@@ -120,17 +120,17 @@ describe("tokens", () => {
     const handle = await one.open("n");
     for (const title of ["a", "b", "c"]) {
       handle.doc.getText("title").insert(0, title);
-      const after = await handle.saved();
-      expect((await two.query(TITLES, [], { ...PATIENT, after })).rows[0]?.[1]).toBe(
+      const waitFor = await handle.saved();
+      expect((await two.query(TITLES, [], { ...PATIENT, waitFor })).rows[0]?.[1]).toBe(
         handle.doc.getText("title").toString(),
       );
     }
     handle.doc.getText("title").insert(0, "d");
-    const after = await handle.saved();
-    const shown = await fetch(`${two.adminUrl}/documents/n?format=text&after=${after}`);
+    const waitFor = await handle.saved();
+    const shown = await fetch(`${two.adminUrl}/documents/n?format=text&waitFor=${waitFor}`);
     expect(await shown.text()).toBe("dcba");
-    expect((await fetch(`${two.adminUrl}/documents/n?after=no!`)).status).toBe(400);
-    await expect(two.query(TITLES, [], { after: "no!" })).rejects.toMatchObject({ code: "YARROW_TOKEN_INVALID" });
+    expect((await fetch(`${two.adminUrl}/documents/n?waitFor=no!`)).status).toBe(400);
+    await expect(two.query(TITLES, [], { waitFor: "no!" })).rejects.toMatchObject({ code: "YARROW_TOKEN_INVALID" });
   });
 });
 
