@@ -31,6 +31,7 @@ const OPTIONS: Readonly<Record<string, string>> = {
   to: "time when date at",
   prefix: "filter match startswith pattern starting",
   timeout: "wait t",
+  "wait-for": "after",
   force: "overwrite replace yes y f",
   watch: "follow w f live",
   limit: "n lines max count",

@@ -144,6 +144,8 @@ describe("wrong usage", () => {
     ["a removed command", ["versions", "kept", "--prefix", "a/"], "hint: `yarrow conflicts list` lists the edits"],
     ["an unknown command", ["stauts"], "YARROW_USAGE unknown command 'stauts'\n  hint: Did you mean status?"],
     ["an unknown option", ["status", "--jsn"], "YARROW_USAGE unknown option '--jsn'\n  hint: Did you mean --json?"],
+    ["a token as --after of show", ["show", "a", "--after", "TOKEN"], "hint: Did you mean --wait-for?"],
+    ["a token as --after of query", ["query", "SELECT 1", "--after=TOKEN"], "hint: Did you mean --wait-for?"],
     ["a missing argument", ["show"], "YARROW_USAGE missing required argument 'name'"],
     ["too many arguments", ["status", "x"], "YARROW_USAGE too many arguments for 'status'"],
     ["a missing value", ["serve", "--listen"], "YARROW_USAGE option '--listen <host:port>' argument missing"],

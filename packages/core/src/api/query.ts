@@ -11,8 +11,6 @@ export interface QueryOptions {
   readonly timeoutMs?: number | undefined;
   /** A consistency token from `saved`. The query waits, within its timeout, until its result includes that write. */
   readonly waitFor?: string | undefined;
-  /** @deprecated Use `waitFor`. */
-  readonly after?: string | undefined;
   /** The most rows to return. Default 1,000, at most 100,000. */
   readonly maxRows?: number | undefined;
   readonly signal?: AbortSignal | undefined;

@@ -26,8 +26,6 @@ export interface SearchOptions {
   readonly offset?: number | undefined;
   /** A consistency token. The search waits, within its timeout, until the index includes that write. */
   readonly waitFor?: string | undefined;
-  /** @deprecated Use `waitFor`. */
-  readonly after?: string | undefined;
   /**
    * The timeout in milliseconds. Default 5,000, at most 60,000. It does not limit the wait for recent edits to be
    * indexed, which can take seconds, so use `signal` for a firm deadline.

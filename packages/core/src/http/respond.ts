@@ -5,6 +5,7 @@
 import { CLAIM_PARAMETER, IDENTITY_HEADER, mismatchOf } from "@yarrow/client/wire";
 import { NAME_BYTES_MAX, YarrowError } from "@yarrow/protocol";
 import type { z } from "zod";
+import { refuseTokenAsAfter } from "../base/text/consistency-token.ts";
 import { OPERATIONS, operationOfRoute } from "../scopes/operations.ts";
 import type { Operation } from "../scopes/operations.ts";
 import { spaceOf } from "../scopes/space-name.ts";
@@ -404,6 +405,7 @@ function readParameters(
   request: HttpRequest,
 ): { readonly query: unknown; readonly wait: Wait | undefined } {
   if (isWrite(route, request) && !route.conditional) refuseConditions(request);
+  if (!known.includes("after")) request.search.getAll("after").forEach(refuseTokenAsAfter);
   const wait = takesWaitFor(KEY_OF.get(route)!) ? takeWait(request.search, known) : undefined;
   // Monitors and caches add their own parameters, so a read that has none ignores all of them.
   const query = known.length === 0 && !isWrite(route, request) ? {} : readQuery(route, known, request.search);

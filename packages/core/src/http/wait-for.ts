@@ -1,7 +1,6 @@
 /** Read-your-writes over HTTP. Every read of documents takes a consistency token as `waitFor`, and waits for that write. */
 import type { Peer } from "../api/peer.ts";
 import { WAIT_TIMEOUT_MS } from "../base/limits.ts";
-import { isConsistencyToken } from "../base/text/consistency-token.ts";
 import { documentOfToken } from "../documents/fresh-reads.ts";
 import { operationOfRoute } from "../scopes/operations.ts";
 import { HttpError } from "./error-reply.ts";
@@ -29,11 +28,6 @@ export function takesWaitFor(key: string): boolean {
 
 /** Returns the wait that a read asks for, and removes its parameters from `search` unless the route declares them. */
 export function takeWait(search: URLSearchParams, declared: readonly string[]): Wait | undefined {
-  // Where `after` is no cursor, it is a second name for `waitFor`.
-  if (!declared.includes("after") && isConsistencyToken(search.get("after") ?? "")) {
-    for (const token of search.getAll("after")) search.append("waitFor", token);
-    search.delete("after");
-  }
   const take = (name: string): string | undefined => {
     const [value, ...more] = search.getAll(name);
     if (more.length > 0) throw new HttpError(400, `${name} is given more than once`);

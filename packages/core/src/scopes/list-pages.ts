@@ -3,23 +3,18 @@ import { YarrowError } from "@yarrow/protocol";
 import type { ListOptions } from "../api/documents.ts";
 import type { Peer } from "../api/peer.ts";
 import { DOCUMENTS_PAGE_MAX } from "../base/limits.ts";
-import { isConsistencyToken } from "../base/text/consistency-token.ts";
+import { isConsistencyToken, refuseTokenAsAfter } from "../base/text/consistency-token.ts";
 
 interface Named {
   readonly name: string;
 }
 
-/**
- * Refuses a consistency token as `after`. The list would not wait for that write, and would skip all names that sort
- * before the token. Errors: YARROW_CONFIG_INVALID.
- */
+/** Refuses a consistency token as the cursor of a page. Errors: YARROW_CONFIG_INVALID. */
 export function checkCursor(peer: Pick<Peer, "documents">, { prefix = "", after }: ListOptions): void {
   if (typeof after !== "string" || !isConsistencyToken(after)) return;
   // A user can give a document such a name, which must not stop the paging of everyone else.
   if (after.startsWith(prefix) && peer.documents({ prefix: after, limit: 1, deleted: true })[0]?.name === after) return;
-  throw new YarrowError("YARROW_CONFIG_INVALID", "after is the cursor of a page, but was given a consistency token", {
-    hint: "To wait for that write, pass the token as ?waitFor=TOKEN, or call peer.waitFor(token) first.",
-  });
+  refuseTokenAsAfter(after);
 }
 
 /** Lists one page if the options have a `limit`, and otherwise all documents. Errors: YARROW_CONFIG_INVALID. */

@@ -4,6 +4,7 @@ import type { ListOptions } from "../api/documents.ts";
 import type { InternalPeer } from "../api/internal.ts";
 import type { Peer } from "../api/peer.ts";
 import { checkOptionNames } from "../base/errors/known-options.ts";
+import { refuseTokenAsAfter } from "../base/text/consistency-token.ts";
 import { takeValues } from "./call-values.ts";
 import { checkCursor, listWhole, listWholeAsync } from "./list-pages.ts";
 import { OPERATIONS } from "./operations.ts";
@@ -63,7 +64,7 @@ const SIGNATURES: Readonly<Record<CheckedMethod, Signature>> = {
   waitFor: reads(1, ...WAIT),
   documents: reads(0, ...PAGE, "deleted"),
   changes: reads(0, "since", "prefix", "updates", "signal"),
-  search: reads(1, ...PAGE, ...WAIT, "waitFor", "offset", "typeahead", "loose"),
+  search: reads(1, ...WAIT, "waitFor", "prefix", "limit", "offset", "typeahead", "loose"),
   records: reads(0, ...WAIT, "prefix", "where", "sort", "fold", "bases"),
   writeRecords: writes(1, ...SAVE),
   conflicts: reads(0, ...PAGE, "name", "signal"),
@@ -79,7 +80,7 @@ const SIGNATURES: Readonly<Record<CheckedMethod, Signature>> = {
   rebuildProjection: writes(0),
   quarantined: reads(0),
   backup: writes(1, "signal", "onProgress", "maxBytesPerSecond", "force", "toldAs"),
-  query: reads(2, ...WAIT, "waitFor", "after", "maxRows"),
+  query: reads(2, ...WAIT, "waitFor", "maxRows"),
   limitLink: writes(2),
   forgetPeer: writes(1),
   cursor: reads(0),
@@ -148,7 +149,10 @@ function refuseKeptEdits(): never {
 function checkOptions(call: string, { at, known }: Signature, args: readonly unknown[]): void {
   // As a callback, a method is also given an index, or by a Set the value again and the Set.
   const isCallback = at === 1 && (typeof args[1] === "number" || args[2] instanceof Set);
-  if (!isCallback) checkOptionNames(call, args[at] as Record<string, unknown>, Object.keys(known));
+  if (isCallback) return;
+  const options = args[at] as Record<string, unknown> | undefined;
+  if (!known["after"]) refuseTokenAsAfter(options?.["after"]);
+  checkOptionNames(call, options, Object.keys(known));
 }
 
 function reads<At extends number, Option extends string = never>(

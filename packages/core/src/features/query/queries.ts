@@ -238,8 +238,8 @@ export class Queries {
     const timeout = new QueryTimeout(options);
     let catchUp: CatchUp | undefined;
     try {
-      for (const token of tokensOf(options))
-        await this.#options.peer.waitFor(token, { timeoutMs: timeout.ms, signal: timeout.signal });
+      if (options.waitFor !== undefined)
+        await this.#options.peer.waitFor(options.waitFor, { timeoutMs: timeout.ms, signal: timeout.signal });
       this.#assertOn();
       const projection = this.#projection ?? this.#open();
       catchUp = projection.catchUp(prefixOf(work), this.#options.store.lastSequence());
@@ -291,7 +291,7 @@ export class Queries {
     // This outlasts a restart of the thread, because the data would otherwise be older by the whole deferral.
     if (!isDone() && projection.hasDeferred)
       await timeout.excuse(this.#waitUntil(isDone, QUERY_DEFERRED_WAIT_MS, timeout.signal));
-    const mayRun = tokensOf(options).length > 0 || "find" in work ? isCurrent : isFilled;
+    const mayRun = options.waitFor !== undefined || "find" in work ? isCurrent : isFilled;
     while (!mayRun()) await advance();
     if (isDone()) return;
     const waitMs = (options.timeoutMs ?? QUERY_TIMEOUT_MAX_MS) / 2;
@@ -400,15 +400,4 @@ function notReady(state: ProjectionState): YarrowError {
       ? `the projection is being built: document ${state.through} of ${state.last || "all"}`
       : `the projection is ${state.state === "failing" ? `failing: ${state.detail}` : "catching up with recent writes"}`;
   return new YarrowError("YARROW_QUERY_NOT_READY", detail, { hint: "Try again later, or raise the timeout." });
-}
-
-/** The consistency tokens to wait for. `after` is a second name for `waitFor`. */
-function tokensOf({
-  waitFor,
-  after,
-}: {
-  readonly waitFor?: string | undefined;
-  readonly after?: string | undefined;
-}): string[] {
-  return [waitFor, after].filter((token) => token !== undefined);
 }

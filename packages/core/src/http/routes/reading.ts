@@ -1,6 +1,7 @@
 /** Routes for status, metrics, SQL queries and waiting for writes. */
 import { z } from "zod";
 import { WAIT_TIMEOUT_MS } from "../../base/limits.ts";
+import { refuseTokenAsAfter } from "../../base/text/consistency-token.ts";
 import { documentOfToken } from "../../documents/fresh-reads.ts";
 import { QUERY_PARAMS_BYTES_MAX, QUERY_SQL_BYTES_MAX } from "../../features/query/query-limits.ts";
 import { LAG_FOR_DISPLAY } from "../../engine/lag-meter.ts";
@@ -56,7 +57,7 @@ export const readingRoutes = {
     right: "read",
     isRead: true,
     query: { waitFor: waitQuery.waitFor },
-    body: jsonBody(z.preprocess(renameAfter, statement), QUERY_BODY_BYTES_MAX),
+    body: jsonBody(z.preprocess(checkAfter, statement), QUERY_BODY_BYTES_MAX),
     result: z.object({
       columns: list(z.string()),
       rows: list(list(z.union([z.string(), z.number(), z.null()]))),
@@ -104,9 +105,8 @@ export const readingRoutes = {
   }),
 };
 
-/** `after` is a second name for `waitFor`. */
-function renameAfter(body: unknown): unknown {
-  if (typeof body !== "object" || body === null || !("after" in body) || "waitFor" in body) return body;
-  const { after, ...others } = body;
-  return { ...others, waitFor: after };
+/** The schema's own error would not say where the token belongs. */
+function checkAfter(body: unknown): unknown {
+  refuseTokenAsAfter((body as { readonly after?: unknown } | null)?.after);
+  return body;
 }
