@@ -160,10 +160,10 @@ it("[DEV5] [COL4] a prefix that is too large is refused after a heartbeat too", 
   expect((await device.answer).tooLarge).toContain(error);
 });
 
-it("[DEV6] a comparison without where gets the status 426, and the step to take", async () => {
+it("[DEV6] a comparison without where gets the status 400, and the step to take", async () => {
   const { peer, pull } = await startWithDevices();
   await peer.writeRecords(recordsOf({ "a/1": { n: 1 } }));
-  const error = expect.stringMatching(/upgrade @yarrow\/client.*"where"/);
-  expect(await pull({ digests: "" }).answer).toMatchObject({ status: 426, error, names: [] });
+  const error = expect.stringContaining('needs "where"; send {}');
+  expect(await pull({ digests: "" }).answer).toMatchObject({ status: 400, error, names: [] });
   expect((await pull({ digests: "", where: {} }).answer).names).toEqual(["a/1"]);
 });
