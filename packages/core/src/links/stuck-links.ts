@@ -5,7 +5,7 @@ import type { Problems } from "../base/monitoring/problems.ts";
 import { listSome } from "./link-advice.ts";
 
 const REMEDY = "run yarrow verify, and check the version, the disk and the log of both peers";
-const UPGRADE_REMEDY = "upgrade it to 0.15.0 first, or directly to this peer's release, which keeps its edits";
+const UPGRADE_REMEDY = "upgrade it to this peer's release, which keeps its edits";
 const STALL_REMEDY = "check how long connections last on that line";
 const ROLE_REMEDY = "list it as a writer in every trust list, or run yarrow promote with the owner's key, or demote it";
 const ONE_SPACE = "with --space if only one space is affected";

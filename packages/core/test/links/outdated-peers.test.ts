@@ -30,7 +30,7 @@ it("[HND36] the status and the log name a peer that is too old, and the step, un
   await until(() => problemOf(peer) !== undefined);
   const detail = problemOf(peer);
   expect(detail).toContain(`peer ${hello.peerId} "harbour" at ws://127.0.0.1:1 (Yarrow 0.13.0) is too old to link`);
-  expect(detail).toContain("upgrade it to 0.15.0 first, or directly");
+  expect(detail).toContain("upgrade it to this peer's release");
   expect(lines).toContainEqual(expect.objectContaining({ level: "error", fields: { detail } }));
 
   await connect(hello);
