@@ -64,13 +64,12 @@ export function signatureOf(module: Module, node: Node): string {
   return node.type === "VariableDeclarator" ? `const ${source}` : source;
 }
 
-/** The public members of an interface, a class or an object type, without deprecated ones. */
+/** The public members of an interface, a class or an object type. */
 export function publicMembers(module: Module, node: Node): Declared[] {
   return memberNodes(node).flatMap((member) => {
     const key = "key" in member ? module.text.slice(member.key.start, member.key.end) : "";
     if (key.startsWith("#") || ("accessibility" in member && member.accessibility === "private")) return [];
-    const doc = docAbove(module, member.start);
-    return doc.startsWith("@deprecated") ? [] : [{ name: key, doc, node: member }];
+    return [{ name: key, doc: docAbove(module, member.start), node: member }];
   });
 }
 

@@ -45,8 +45,6 @@ export function hintForCommand(word: string, program: Command): string {
   if (/^(?:stop|kill|shutdown|quit|exit|restart|reload)$/i.test(word))
     return "Stop a peer with Ctrl-C, SIGTERM or its service manager.";
   if (/^logs?$/i.test(word)) return "`yarrow serve` writes its log to stderr.";
-  if (program.name() === "versions" && word === "kept")
-    return "`yarrow conflicts list` lists the edits that a deletion had not seen.";
   const names = program.commands.map((command) => command.name());
   const called = (program.parent === null ? COMMANDS : PARTS).get(word.toLowerCase());
   const isOurs = called !== undefined && (called.startsWith("-") || names.includes(called));

@@ -1,6 +1,5 @@
 /** `@yarrow/client/extras`: optional functions for a client. A page that does not import them does not load them. */
 import type { Client, TokenScope } from "./base/api.ts";
-import { clientError } from "./base/store.ts";
 import type { ConflictList } from "./conflicts/api.ts";
 import { LiveConflicts } from "./conflicts/live-conflicts.ts";
 import type { ClientInternals } from "./document/internals.ts";
@@ -29,12 +28,4 @@ export function createFetch(client: Client, scope: TokenScope = {}): PeerFetch {
   const token = tokens.forScope(scope);
   // The request is sent only once it has a token, and the caller may reuse its object.
   return (path, init) => fetchFromPeers(peers, token, path, { ...init });
-}
-
-/** Remove calls of this function, which only throws. A client with `offline` sends stored work by itself. Errors: config. */
-export function sendOfflineEdits(): never {
-  throw clientError(
-    "config",
-    'sendOfflineEdits has been removed: a client with `offline` sends stored work by itself. Call outbox(client) to send all kinds at once, and use client.on("deleted") for onDeleted',
-  );
 }

@@ -3,7 +3,7 @@ import { expect, it, onTestFinished, vi } from "vitest";
 import { LONG } from "@yarrow/testing/rounds";
 import type { Authorize } from "@yarrow/core/src/api/auth.ts";
 import { ROUTES } from "@yarrow/core/src/http/route-list.ts";
-import { createFetch, sendOfflineEdits } from "../src/extras.ts";
+import { createFetch } from "../src/extras.ts";
 import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { Wire, startClient, storedText, textOf } from "./clients.ts";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
@@ -90,10 +90,6 @@ it("[WEB14] a new client sends unsaved copies without connecting saved ones, and
   await until(async () => handed.length > 0 && (await storedText(peer, "edited")) === "old new");
   expect(handed).toEqual([["deleted", "old new", true]]);
   expect(opened).not.toContain("saved");
-});
-
-it("sendOfflineEdits names what has replaced it", () => {
-  expect(sendOfflineEdits).toThrow("a client with `offline` sends stored work by itself");
 });
 
 it("[REV7] a write that is refused after it has started is not repeated, and the next one has a new token", async () => {

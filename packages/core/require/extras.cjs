@@ -4,7 +4,6 @@ const lazy = require("./lazy.cjs");
 
 exports.conflicts = lazy("extras", "conflicts");
 exports.createFetch = lazy("extras", "createFetch");
-exports.sendOfflineEdits = lazy("extras", "sendOfflineEdits");
 // This module does not use Yjs.
 Object.defineProperty(exports, "HttpSocket", {
   enumerable: true,

@@ -133,13 +133,6 @@ describe.each([
     await expect(handle.saved({ replicas: 2 })).rejects.toThrow('handle.saved has no option "replicas"');
     expect(peer.documents({ deleted: true })).toEqual(before);
   });
-
-  it("[OPT2] the removed list of kept edits, and its event, name their successor", async () => {
-    const { peer } = await start();
-    const namesConflicts = expect.objectContaining({ hint: expect.stringMatching(/peer\.conflicts|as a conflict/) });
-    expect(() => peer.keptEdits()).toThrow(namesConflicts);
-    expect(() => peer.on("kept", () => {})).toThrow(namesConflicts);
-  });
 });
 
 it("[OPT2] a method can be a callback, and a read without parameters ignores those that it gets", async () => {

@@ -50,8 +50,6 @@ export function defineDemote(command: Command, end: (code: ExitCode) => void): v
         "The command then waits until the linked peers have stored its data, and names those that have. It fails unless at least one peer is linked and each has confirmed. The role is saved in the data folder.",
     )
     .option("--allow-unconfirmed", "only warn if the demotion is not confirmed, as for a peer that runs alone")
-    // It asks for what the command always does.
-    .addOption(new Option("--require-confirmed").conflicts("allowUnconfirmed").hideHelp())
     .addOption(
       new Option("--timeout <duration>", "stop waiting after this time; the peer goes on sending")
         .argParser(durationArgument)

@@ -42,8 +42,6 @@ export function defineVerify(command: Command, end: (code: ExitCode) => void): v
     )
     .option("--deep", "compare the content itself, not only fingerprints")
     .option("--allow-missing", "only name a peer that should be linked but is not, instead of failing")
-    // It asks for what the command always does.
-    .addOption(new Option("--require-all").conflicts("allowMissing").hideHelp())
     .addOption(
       new Option("--timeout <duration>", "stop checking and comparing after this long")
         .argParser(durationArgument)

@@ -2,9 +2,8 @@
 import type { Command } from "commander";
 
 export function waitForOption(command: Command): void {
-  command
-    .option(
-      "--wait-for <token>",
-      "wait until this peer has the write that a consistency token identifies (from `append --token` or `saved()`)",
-    );
+  command.option(
+    "--wait-for <token>",
+    "wait until this peer has the write that a consistency token identifies (from `append --token` or `saved()`)",
+  );
 }

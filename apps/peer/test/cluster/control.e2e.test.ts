@@ -449,11 +449,8 @@ test("[CLI70] verify names a configured peer that is unreachable, and fails for 
   await using _peer = await createPeer({ data, cluster: "alone", peers: [url] });
   const lenient = await say(["verify", "--data", data, "--allow-missing"]);
   expect([lenient.code, lenient.stdout]).toEqual([0, expect.stringMatching(/127\.0\.0\.1:1\/?: not compared/)]);
-  for (const words of [[], ["--require-all"]]) {
-    const outcome = await say(["verify", "--data", data, ...words]);
-    expect(outcome).toMatchObject({ code: 1, stdout: expect.stringContaining("pass --allow-missing") });
-  }
-  expect(await say(["verify", "--data", data, "--require-all", "--allow-missing"])).toMatchObject({ code: 2 });
+  const outcome = await say(["verify", "--data", data]);
+  expect(outcome).toMatchObject({ code: 1, stdout: expect.stringContaining("pass --allow-missing") });
   const strict = await say(["verify", "--data", data, "--json"]);
   const missing = [{ peerId: null, url: expect.stringContaining(url), reason: expect.any(String) }];
   expect([strict.code, JSON.parse(strict.stdout)]).toMatchObject([1, { equal: true, missing }]);

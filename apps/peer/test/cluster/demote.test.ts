@@ -21,10 +21,7 @@ test("[ROL23] without a link, demote fails, and only warns with --allow-unconfir
   });
   expect(JSON.parse(strict.stdout)).toMatchObject({ role: "follower", before: "writer", confirmed: false, peers: [] });
   expect(peer.role).toBe("follower");
-  expect(await say(["demote", "--require-confirmed", "--data", data])).toMatchObject({ code: 1 });
-  expect(await say(["demote", "--require-confirmed", "--allow-unconfirmed", "--data", data])).toMatchObject({
-    code: 2,
-  });
+  expect(await say(["demote", "--data", data])).toMatchObject({ code: 1 });
   const lenient = await say(["demote", "--allow-unconfirmed", "--data", data]);
   expect(lenient).toMatchObject({ code: 0, stderr: expect.stringMatching(/^warning: .*no peer is linked/) });
   expect((await say(["status", "--data", data])).stdout).toMatch(/demotion +unconfirmed/);
@@ -50,7 +47,7 @@ test("[ROL23] after its timeout, every space is a follower and the slow one goes
   expect((await say(["status", "--data", data])).stdout).toMatch(/demotion +sending/);
   await limit("off");
   await until(() => old.status().demotion.state === "confirmed");
-  const again = await say(["demote", "--require-confirmed", "--data", data]);
+  const again = await say(["demote", "--data", data]);
   expect(again).toMatchObject({ code: 0, stdout: expect.stringContaining(`confirmed by ${peerId}`) });
 });
 

@@ -88,7 +88,7 @@ const ROWS = {
   },
   verify: { request: /^POST/, words: () => [] },
   wait: { request: /^GET/, words: () => ["--links", "1", "--timeout", "1s"], verdict: 1 },
-  demote: { request: /^PUT/, words: () => ["--require-confirmed", "--timeout", "1s"], verdict: 1 },
+  demote: { request: /^PUT/, words: () => ["--timeout", "1s"], verdict: 1 },
   repair: { source: stopped, words: ({ source }) => ["--data", source] },
   bridge: { isBridge: true, verdict: 3 },
   "restore s3://bucket/notes": {

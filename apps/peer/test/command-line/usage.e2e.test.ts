@@ -141,7 +141,6 @@ describe("wrong usage", () => {
 
   test.each<[string, string[], string]>([
     ["no command", [], "YARROW_USAGE missing command"],
-    ["a removed command", ["versions", "kept", "--prefix", "a/"], "hint: `yarrow conflicts list` lists the edits"],
     ["an unknown command", ["stauts"], "YARROW_USAGE unknown command 'stauts'\n  hint: Did you mean status?"],
     ["an unknown option", ["status", "--jsn"], "YARROW_USAGE unknown option '--jsn'\n  hint: Did you mean --json?"],
     ["a token as --after of show", ["show", "a", "--after", "TOKEN"], "hint: Did you mean --wait-for?"],

@@ -33,7 +33,17 @@ test("[CLI32, LAG14] append writes a line on a writable peer, and reports where 
   expect((await far.show("n"))?.roots["body"]?.value).toBe("one\n");
   const printed = JSON.parse((await say([...words, "--root", "other", "--json"])).stdout) as { readonly token: string };
   expect(printed).toEqual({ name: "n", root: "other", copies: 0, token: expect.stringMatching(/^[A-Za-z0-9_-]+$/) });
-  const shown = await say(["show", "n", "--root", "other", "--wait-for", printed.token, "--data", folders.far, "--json"]);
+  const shown = await say([
+    "show",
+    "n",
+    "--root",
+    "other",
+    "--wait-for",
+    printed.token,
+    "--data",
+    folders.far,
+    "--json",
+  ]);
   expect(JSON.parse(shown.stdout)).toMatchObject({ roots: { other: { value: "one\n" } } });
   expect((await say([...words, "--token"])).stdout).toMatch(/^[A-Za-z0-9_-]+\n$/);
   const late = await say([...words, "--copies", "2", "--timeout", "50ms"]);

@@ -32,9 +32,7 @@ export class PeerListeners {
     if (!Object.hasOwn(this.#listeners, event)) {
       const events = Object.keys(this.#listeners).filter((name) => name !== "fact");
       throw new YarrowError("YARROW_CONFIG_INVALID", `peer.on has no event ${JSON.stringify(event)}`, {
-        hint:
-          `Its events are ${events.join(", ")}. To follow changes of documents, use peer.changes or peer.consume. ` +
-          "Edits that a deletion had not seen arrive as a conflict.",
+        hint: `Its events are ${events.join(", ")}. To follow changes of documents, use peer.changes or peer.consume.`,
       });
     }
     const listeners: Set<Listener<K>> = this.#listeners[event];

@@ -119,8 +119,6 @@ async function dispatch(exchange: Exchange, path: string, space: string | undefi
   // After a failed preflight, a page would get a network error instead of the 404.
   if (found === undefined && method === "OPTIONS" && exchange.request.header("access-control-request-method"))
     return new Reply(204, {});
-  if (path === "/versions")
-    throw new HttpError(404, `not found: ${whole}; GET /conflicts lists the edits that a deletion had not seen`);
   if (found === undefined) throw new HttpError(404, `not found: ${whole}; the available paths are ${PATHS}`);
   const { route, encodedName, allow } = found;
   if (method === "OPTIONS") return new Reply(204, { allow, [API_MARK.header]: API_MARK.value });

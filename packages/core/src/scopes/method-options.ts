@@ -1,5 +1,4 @@
 /** The options of each method of `Peer`. JavaScript callers may pass anything, so any other option is refused. */
-import { YarrowError } from "@yarrow/protocol";
 import type { ListOptions } from "../api/documents.ts";
 import type { InternalPeer } from "../api/internal.ts";
 import type { Peer } from "../api/peer.ts";
@@ -105,7 +104,6 @@ export function withOptionChecks(peer: InternalPeer): InternalPeer {
       (OPERATIONS[method] as Operation).isSync ? run : async (...args: unknown[]) => run(...args),
     ] as const;
   });
-  Object.defineProperty(peer, "keptEdits", { value: refuseKeptEdits });
   return Object.assign(peer, Object.fromEntries(methods));
 }
 
@@ -138,12 +136,6 @@ function listMethods(peer: InternalPeer): Pick<InternalPeer, "documents" | "conf
       };
     },
   };
-}
-
-function refuseKeptEdits(): never {
-  throw new YarrowError("YARROW_CONFIG_INVALID", "peer.keptEdits has been removed", {
-    hint: "Use peer.conflicts. A conflict with a version holds the edits that a deletion had not seen.",
-  });
 }
 
 function checkOptions(call: string, { at, known }: Signature, args: readonly unknown[]): void {

@@ -81,7 +81,6 @@ describe("documents over HTTP", () => {
   it("[QRY14] refuses what it does not understand, with a reason", async () => {
     const { get } = await startWithAdmin();
     for (const [path, status, reason] of [
-      ["/versions", 404, /GET \/conflicts lists the edits/],
       ["/nowhere", 404, /the available paths are .*\/documents/],
       ["/documents/none", 404, /no document none/],
       ["/documents/x?format=text", 404, /no document x/],

@@ -72,25 +72,30 @@ it("[LAG14] query and search wait for the write of waitFor", async () => {
   await expect(lagging.search("lamp", { waitFor: token, timeoutMs: 20 })).rejects.toMatchObject(late);
 });
 
-it.each([{}, { spaces: { 2027: {} } }])("[LAG14] every read of a peer with %j refuses a token as after", async (options) => {
-  const data = temporaryFolder();
-  const peer = await startPeer({ data, ...options });
-  const [{ token: after }] = await peer.writeRecords([{ name: NAME, value: {} }]);
-  const refusal = { code: "YARROW_CONFIG_INVALID", hint: expect.stringContaining("waitFor") };
-  const inSpace = "spaces" in options ? "space=2027&" : "";
-  for (const route of Object.keys(READS))
-    expect.soft(await read(data, route, `${inSpace}after=${after}`), route).toMatchObject({ status: 400, json: refusal });
-  const answers = [
-    await ask(data, "GET", `/status?after=${after}`),
-    await ask(data, "POST", `/query?${inSpace}`, { body: { ...SQL, after } }),
-  ];
-  for (const answer of answers) expect(answer).toMatchObject({ status: 400, json: refusal });
-  await expect(peer.query(SQL.sql, [], { after })).rejects.toMatchObject(refusal);
-  for (const method of ["search", "show", "record", "read", "history", "versions", "files", "authors"])
-    await expect(peer[method](NAME, { after }), method).rejects.toMatchObject(refusal);
-  for (const method of ["records", "changes"])
-    expect(() => peer[method]({ after }), method).toThrow(expect.objectContaining(refusal));
-});
+it.each([{}, { spaces: { 2027: {} } }])(
+  "[LAG14] every read of a peer with %j refuses a token as after",
+  async (options) => {
+    const data = temporaryFolder();
+    const peer = await startPeer({ data, ...options });
+    const [{ token: after }] = await peer.writeRecords([{ name: NAME, value: {} }]);
+    const refusal = { code: "YARROW_CONFIG_INVALID", hint: expect.stringContaining("waitFor") };
+    const inSpace = "spaces" in options ? "space=2027&" : "";
+    for (const route of Object.keys(READS))
+      expect
+        .soft(await read(data, route, `${inSpace}after=${after}`), route)
+        .toMatchObject({ status: 400, json: refusal });
+    const answers = [
+      await ask(data, "GET", `/status?after=${after}`),
+      await ask(data, "POST", `/query?${inSpace}`, { body: { ...SQL, after } }),
+    ];
+    for (const answer of answers) expect(answer).toMatchObject({ status: 400, json: refusal });
+    await expect(peer.query(SQL.sql, [], { after })).rejects.toMatchObject(refusal);
+    for (const method of ["search", "show", "record", "read", "history", "versions", "files", "authors"])
+      await expect(peer[method](NAME, { after }), method).rejects.toMatchObject(refusal);
+    for (const method of ["records", "changes"])
+      expect(() => peer[method]({ after }), method).toThrow(expect.objectContaining(refusal));
+  },
+);
 
 it.each([{}, { spaces: { 2027: {} } }])(
   "[OPT4] the lists of a peer with %j refuse a token as their cursor",
