@@ -20,7 +20,7 @@ const FILES = [
   "packages/replica/test/document/readable-document.test.ts",
   "packages/replica/test/document/seed.test.ts",
   "packages/replica/test/document/withheld-update.test.ts",
-  "packages/replica/test/history/revert.test.ts",
+  "packages/replica/test/document/revert/revert.test.ts",
   "packages/core/test/features/authors/authors.test.ts",
   "packages/content/test/concurrent-writes.test.ts",
   "packages/content/test/markdown.test.ts",

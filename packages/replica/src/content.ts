@@ -18,9 +18,9 @@ export { canonicalJson, entryValue, jsonValue, readRoots, rootKinds, rootValue }
 export { loadVisible, rootsOf } from "./document/values/read-roots.ts";
 export type { ReadableContent } from "./document/values/readable-document.ts";
 export { ReadableDocument } from "./document/values/readable-document.ts";
-export { ID_FIELDS, NO_IDENTITY, aliasOf, areDistinct, identitiesOf, identityOf } from "./history/identity.ts";
-export { isKeyValue, isPlainObject } from "./history/identity.ts";
-export { isRevertClient } from "./history/insertions.ts";
+export { ID_FIELDS, NO_IDENTITY, aliasOf, areDistinct, identitiesOf, identityOf } from "./document/revert/identity.ts";
+export { isKeyValue, isPlainObject } from "./document/revert/identity.ts";
+export { isRevertClient } from "./document/revert/insertions.ts";
 export { MERGED_LIMITS, TYPE_DEPTH_MAX } from "./document/encoding/update-limits.ts";
 export { Outline } from "./document/updates/outline.ts";
 export { PlainFields, readFieldEdit, summarizeFields } from "./document/edits/plain-fields.ts";
@@ -31,4 +31,4 @@ export { LARGE_WORK_BYTES } from "./work/work-queue.ts";
 export { countObjects } from "./document/encoding/count-objects.ts";
 export type { UpdateObjects } from "./document/encoding/count-objects.ts";
 export { divideUpdate } from "./document/updates/update-parts.ts";
-export { contradicts, describeContent, overrule } from "./history/overrule.ts";
+export { contradicts, describeContent, overrule } from "./document/revert/overrule.ts";

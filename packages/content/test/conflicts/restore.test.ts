@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { yXmlFragmentToProseMirrorRootNode } from "@tiptap/y-tiptap";
 import * as Y from "yjs";
-import { revertUpdate } from "@yarrow/replica/src/history/revert.ts";
+import { revertUpdate } from "@yarrow/replica/src/document/revert/revert.ts";
 import { Replay, assemble, describeRivals, idSetOf, restoreHidden, textOf } from "../../src/conflicts.ts";
 import { FULL, fullSchema, node, paragraph, read, shown, text, type, typed } from "../editor.ts";
 import { blockNote } from "../editors.ts";

@@ -7,7 +7,7 @@ import { afterEach, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { createFingerprintKey } from "@yarrow/replica/src/document/lattice/fingerprint.ts";
 import { clusterIdOf, documentKey } from "@yarrow/replica/src/document/names/keys.ts";
 import { SetTree } from "@yarrow/replica/src/set-tree/set-tree.ts";
-import { digestOf } from "@yarrow/replica/src/verification/record-check.ts";
+import { digestOf } from "@yarrow/replica/src/quarantine/record-check.ts";
 import { COMPANION_PREFIX } from "../../src/companions/names.ts";
 import { BucketTable } from "../../src/store/tables/bucket-table.ts";
 import { textSeed } from "../../src/store/damage/checksum.ts";

@@ -12,7 +12,7 @@ import type { ReplicaConfig } from "../config.ts";
 import { encodeFence } from "../document/fences/fence.ts";
 import type { FingerprintKey } from "../document/lattice/fingerprint.ts";
 import { toBytes } from "../document/lattice/fingerprint.ts";
-import { asRefusal } from "../quarantine/isolation.ts";
+import { asRefusal } from "./failure.ts";
 import type { SetTree } from "../set-tree/set-tree.ts";
 import type { DocumentRow, LogSegment, Store } from "../store.ts";
 import { StoreFailedError, StoreFullError } from "../store.ts";

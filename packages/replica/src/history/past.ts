@@ -13,7 +13,7 @@ import { isAlive, lastErasure } from "@yarrow/protocol";
 import { readBeginning } from "../catalog/entry-loader.ts";
 import { MISSING_ROWS, lacksRows, readStored, readUpdates } from "../catalog/stored-updates.ts";
 import { listVisible } from "../document/names/reserved-names.ts";
-import { isLost } from "../quarantine/lost.ts";
+import { isLost } from "../catalog/lost.ts";
 import type { ArrivalSequence, DocumentRow, DocumentsQuery, SnapshotRow, Store } from "../store.ts";
 
 /** The read-only part of a store, which may belong to a running replica or to a copy. */

@@ -5,8 +5,8 @@ import { decodeFence } from "../document/fences/fence.ts";
 import type { DocumentRow } from "../store.ts";
 import { readPast } from "./past.ts";
 import type { PastDocument, PastStore } from "./past.ts";
-import { revertUpdate } from "./revert.ts";
-import type { Revert } from "./revert.ts";
+import { revertUpdate } from "../document/revert/revert.ts";
+import type { Revert } from "../document/revert/revert.ts";
 
 export type PreparedRevert =
   | Exclude<PastDocument, { readonly row: unknown }>

@@ -9,8 +9,8 @@
 import type { Hello, PeerId, Proof, Statements } from "@yarrow/protocol";
 import { FINGERPRINT_VERSION, normalPeerAddress, PROTOCOL_VERSION, PROTOCOL_VERSION_MIN } from "@yarrow/protocol";
 import type { Fact } from "../effect.ts";
-import { withoutLoopback } from "../membership/loopback.ts";
-import { isMetered, Meter, meterFeatures } from "../metered/meter.ts";
+import { withoutLoopback } from "../addresses/loopback.ts";
+import { isMetered, Meter, meterFeatures } from "./meter.ts";
 import { asks, judgeCarrier, judgeCredential, judgeExpectedKey, notProved, proofStatement } from "./credentials.ts";
 import { judgeHello, newerLinkStays } from "./handshake.ts";
 import type { Link } from "./link.ts";

@@ -5,8 +5,8 @@
  */
 import type { Hello, PeerId } from "@yarrow/protocol";
 import type { Effect } from "../effect.ts";
-import type { Directory, Target } from "../membership/directory.ts";
-import { isRefusal } from "../membership/directory.ts";
+import type { Directory, Target } from "../addresses/directory.ts";
+import { isRefusal } from "../addresses/directory.ts";
 import type { Link } from "./link.ts";
 import type { Links } from "./links.ts";
 import { OutdatedPeers } from "./outdated-peers.ts";

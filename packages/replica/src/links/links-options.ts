@@ -2,7 +2,7 @@
 import type { ClusterId, Hello, PeerId, ProcessId, Role, LinkPriority } from "@yarrow/protocol";
 import type { ReplicaConfig } from "../config.ts";
 import type { Effect } from "../effect.ts";
-import type { Directory, MayDial } from "../membership/directory.ts";
+import type { Directory, MayDial } from "../addresses/directory.ts";
 import type { Compression } from "./compression.ts";
 import type { Credentials } from "./credentials.ts";
 import type { Link } from "./link.ts";

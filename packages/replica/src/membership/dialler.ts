@@ -15,8 +15,8 @@
  */
 import type { PeerId, Role, LinkPriority } from "@yarrow/protocol";
 import type { ReplicaConfig } from "../config.ts";
-import type { Directory, MayDial, Target } from "./directory.ts";
-import { isDue, isOut } from "./directory.ts";
+import type { Directory, MayDial, Target } from "../addresses/directory.ts";
+import { isDue, isOut } from "../addresses/directory.ts";
 import type { Member, Roster } from "./roster.ts";
 import type { Views } from "./views.ts";
 

@@ -2,7 +2,7 @@
 import type { PeerId } from "@yarrow/protocol";
 import type { Effect } from "../effect.ts";
 import type { Links } from "../links/links.ts";
-import type { Directory } from "./directory.ts";
+import type { Directory } from "../addresses/directory.ts";
 import type { Member, Roster } from "./roster.ts";
 import type { Views } from "./views.ts";
 

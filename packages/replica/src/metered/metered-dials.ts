@@ -7,7 +7,7 @@
  * is therefore tried far more often than others, but not for ever at the usual rate, because its peer may be retired.
  */
 import type { Link } from "../links/link.ts";
-import type { MayDial, Target } from "../membership/directory.ts";
+import type { MayDial, Target } from "../addresses/directory.ts";
 
 /** A discovered address waits as long as it has been tried in vain, up to this. */
 const REDIAL_MS_MAX = 60 * 60_000;

@@ -2,7 +2,7 @@
 import type { Hello, ProcessId } from "@yarrow/protocol";
 import type { Link } from "../links/link.ts";
 import type { Links } from "../links/links.ts";
-import type { Directory, Target, Trouble } from "../membership/directory.ts";
+import type { Directory, Target, Trouble } from "../addresses/directory.ts";
 
 /**
  * One address may lead to several peers. After this many dials without finding a new one, all are assumed to be known.

@@ -17,7 +17,7 @@ import type { ReplicaConfig } from "../config.ts";
 import type { Effect } from "../effect.ts";
 import type { Link } from "../links/link.ts";
 import type { Links } from "../links/links.ts";
-import type { Directory, Target } from "../membership/directory.ts";
+import type { Directory, Target } from "../addresses/directory.ts";
 
 /** Returns the IP addresses that the host of a URL is currently known to have. */
 export type Resolve = (url: string) => readonly string[];

@@ -13,8 +13,8 @@
  * any such failure as a bug; the guard exists for undiscovered ones. The cost is that a client which keeps resending a
  * poison update closes its document once a minute until an operator intervenes.
  */
-import { YarrowError } from "@yarrow/protocol";
 import type { Catalog } from "../catalog/catalog.ts";
+import { asRefusal, describeFailure } from "../catalog/failure.ts";
 import { StoreFailedError } from "../store.ts";
 
 /** How long a failed document stays closed before it is retried. Lower: an update that keeps failing costs more. */
@@ -24,7 +24,6 @@ export const FAILED_RETRY_MS = 60_000;
  * reloads. Higher: a faulty peer keeps running for longer.
  */
 export const FAILED_DOCUMENTS_MAX = 16;
-const DETAIL_LENGTH_MAX = 300;
 
 export interface FailedDocument {
   readonly sinceMs: number;
@@ -69,7 +68,7 @@ export class Isolation {
     if (error instanceof StoreFailedError) throw error;
     for (const other of [...this.#failed.keys()]) this.closed(other, now);
     if (this.#failed.size >= FAILED_DOCUMENTS_MAX) throw error;
-    const detail = describe(error);
+    const detail = describeFailure(error);
     this.#failed.set(name, { sinceMs: now, untilMs: now + FAILED_RETRY_MS, detail });
     this.#untold.set(name, detail);
     this.#catalog.fail(name, asRefusal(name, error));
@@ -98,16 +97,4 @@ export class Isolation {
     this.#untold.clear();
     return untold;
   }
-}
-
-/** Wraps an unexpected exception in the error that the document's writers receive. */
-export function asRefusal(name: string, error: unknown): YarrowError {
-  return new YarrowError("YARROW_DOCUMENT_QUARANTINED", `${JSON.stringify(name)} failed: ${describe(error)}`, {
-    cause: error,
-  });
-}
-
-function describe(error: unknown): string {
-  const text = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
-  return text.slice(0, DETAIL_LENGTH_MAX);
 }

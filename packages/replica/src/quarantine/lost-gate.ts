@@ -19,7 +19,7 @@ import {
 } from "../document/fences/fence-marks.ts";
 import { beganWith, originsOf } from "../document/fences/origins.ts";
 import { isReservedName } from "../document/names/reserved-names.ts";
-import { awaitsRefill } from "./lost.ts";
+import { awaitsRefill } from "../catalog/lost.ts";
 
 /** Short enough for the reason of a WebSocket close, so it leaves out the name. */
 export const AWAITS_REFILL =

@@ -11,12 +11,12 @@ import type { Effect } from "../effect.ts";
 import type { ReleaseDocument } from "../event.ts";
 import type { Isolation } from "./isolation.ts";
 import type { Links } from "../links/links.ts";
-import { hasOpenLoss, isLost } from "./lost.ts";
+import { hasOpenLoss, isLost } from "../catalog/lost.ts";
 import type { Repairs } from "./repairs.ts";
 import type { SetTree } from "../set-tree/set-tree.ts";
 import type { Store } from "../store.ts";
-import { checkDocument } from "../verification/local-check.ts";
-import type { RecordCheck } from "../verification/record-check.ts";
+import { checkDocument } from "./local-check.ts";
+import type { RecordCheck } from "./record-check.ts";
 
 const LOSS_ACCEPTED = { outcome: "released", detail: "its content is lost, so it is now empty" } as const;
 const EDITS_ACCEPTED = {

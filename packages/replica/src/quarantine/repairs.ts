@@ -17,7 +17,7 @@ import type { Isolation } from "./isolation.ts";
 import type { Lag } from "../lag/lag.ts";
 import type { Link } from "../links/link.ts";
 import { isRefilled } from "./lost-gate.ts";
-import { awaitsRefill, lacksLossMark } from "./lost.ts";
+import { awaitsRefill, lacksLossMark } from "../catalog/lost.ts";
 import type { Subscribers } from "../step/subscribers.ts";
 import type { Store } from "../store.ts";
 

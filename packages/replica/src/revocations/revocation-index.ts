@@ -8,7 +8,7 @@ import { createFingerprint, sumContribution, toBytes } from "../document/lattice
 import type { FingerprintKey, SumContribution } from "../document/lattice/fingerprint.ts";
 import { REVOCATIONS_PREFIX, isRevocationsName } from "../document/names/reserved-names.ts";
 import type { Store } from "../store.ts";
-import { digestOf } from "../verification/record-check.ts";
+import { digestOf } from "../quarantine/record-check.ts";
 
 interface Item {
   readonly key: DocumentKey;

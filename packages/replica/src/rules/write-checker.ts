@@ -17,7 +17,7 @@ import type { Effect } from "../effect.ts";
 import type { Actor, SubscriberId, UserActor } from "../event.ts";
 import type { Isolation } from "../quarantine/isolation.ts";
 import { AWAITS_REFILL } from "../quarantine/lost-gate.ts";
-import { isLost } from "../quarantine/lost.ts";
+import { isLost } from "../catalog/lost.ts";
 import type { Store } from "../store.ts";
 import { MarkupTooLargeError } from "./json-view.ts";
 import type { Proposed, Roots } from "./json-view.ts";

@@ -3,7 +3,7 @@
  * remembers it, and so does the list of sites, which also works without discovery.
  */
 import type { PeerId, Role } from "@yarrow/protocol";
-import type { Target } from "../membership/directory.ts";
+import type { Target } from "../addresses/directory.ts";
 import type { ReplicaLinkStatus, StatusParts } from "../status.ts";
 import type { Sites } from "./sites.ts";
 

@@ -14,7 +14,7 @@ import type { SetHealth } from "../event.ts";
 import type { Link } from "../links/link.ts";
 import type { Links } from "../links/links.ts";
 import { nextPeriod } from "../links/periodic.ts";
-import type { Directory } from "../membership/directory.ts";
+import type { Directory } from "../addresses/directory.ts";
 import { RELAYED_PER_LINK_MAX } from "./relayed-reports.ts";
 import { cleanReport } from "./report.ts";
 import type { Neighbour, SiteList } from "./site-list.ts";

@@ -15,7 +15,7 @@ import type { Health, HealthReport, PeerId } from "@yarrow/protocol";
 import type { Credentials } from "../links/credentials.ts";
 import type { Link } from "../links/link.ts";
 import type { Links } from "../links/links.ts";
-import type { Directory } from "../membership/directory.ts";
+import type { Directory } from "../addresses/directory.ts";
 import { StoreFullError } from "../store.ts";
 import { cleanReport } from "./report.ts";
 import { findReplaced } from "./replacement.ts";

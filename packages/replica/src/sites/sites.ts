@@ -6,7 +6,7 @@ import type { ClusterId, HealthMessage, PeerId } from "@yarrow/protocol";
 import { normalPeerAddress } from "@yarrow/protocol";
 import type { Closing, ForgetPeer, SetHealth } from "../event.ts";
 import type { Link } from "../links/link.ts";
-import { withoutLoopback } from "../membership/loopback.ts";
+import { withoutLoopback } from "../addresses/loopback.ts";
 import type { Hold } from "../membership/membership.ts";
 import type { ReplicaStatus, StatusParts } from "../status.ts";
 import { RelayedReports } from "./relayed-reports.ts";

@@ -18,7 +18,7 @@ import { scanUpdate } from "../document/encoding/scan-update.ts";
 import { MERGED_LIMITS } from "../document/encoding/update-limits.ts";
 import { SetTree } from "../set-tree/set-tree.ts";
 import type { DocumentRow, Store } from "../store.ts";
-import { checkDocument } from "./local-check.ts";
+import { checkDocument } from "../quarantine/local-check.ts";
 
 /** Records read at a time. */
 const PAGE = 1_024;

@@ -10,9 +10,9 @@ import type { ReplicaConfig } from "../config.ts";
 import type { SetTree } from "../set-tree/set-tree.ts";
 import type { ScrubMark, Store } from "../store.ts";
 import { StoreFullError } from "../store.ts";
-import { checkPage } from "./local-check.ts";
+import { checkPage } from "../quarantine/local-check.ts";
 import type { PastCheck, PastWalk } from "./past-check.ts";
-import type { RecordCheck } from "./record-check.ts";
+import type { RecordCheck } from "../quarantine/record-check.ts";
 
 export interface ScrubberParts {
   readonly config: ReplicaConfig;

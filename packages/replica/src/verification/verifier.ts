@@ -13,11 +13,11 @@ import type { Links } from "../links/links.ts";
 import type { SetTree } from "../set-tree/set-tree.ts";
 import type { Store } from "../store.ts";
 import type { VerifyPages } from "./verify-pages.ts";
-import { checkPage } from "./local-check.ts";
+import { checkPage } from "../quarantine/local-check.ts";
 import { MovingDocuments } from "./moving-documents.ts";
 import type { MovingDocumentsParts } from "./moving-documents.ts";
 import type { PastCheck, PastWalk } from "./past-check.ts";
-import type { RecordCheck } from "./record-check.ts";
+import type { RecordCheck } from "../quarantine/record-check.ts";
 
 interface Comparison {
   readonly link: LinkId;

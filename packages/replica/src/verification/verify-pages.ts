@@ -8,7 +8,7 @@ import type { Catalog } from "../catalog/catalog.ts";
 import type { Encoder } from "../catalog/encoder.ts";
 import type { DocumentRow, Store } from "../store.ts";
 import type { WorkQueue } from "../work/work-queue.ts";
-import { withinBytes } from "./local-check.ts";
+import { withinBytes } from "../quarantine/local-check.ts";
 
 const PAGE = 256;
 /** Page size when content digests are computed. */

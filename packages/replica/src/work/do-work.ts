@@ -13,7 +13,7 @@ import { scanUpdate } from "../document/encoding/scan-update.ts";
 import { encodeStateVector } from "../document/encoding/state-vector.ts";
 import { encodeWithoutDeleted } from "../document/updates/strip-deleted.ts";
 import { MERGED_LIMITS, UPDATE_LIMITS } from "../document/encoding/update-limits.ts";
-import { separateWaiting } from "../history/separate-waiting.ts";
+import { separateWaiting } from "../document/lattice/separate-waiting.ts";
 
 export function doWork(job: Work): WorkResult {
   try {

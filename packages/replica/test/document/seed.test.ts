@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import * as Y from "yjs";
 import { scanUpdate } from "../../src/document/encoding/scan-update.ts";
-import { revertUpdate } from "../../src/history/revert.ts";
+import { revertUpdate } from "../../src/document/revert/revert.ts";
 import { markSeed, prepareSeed, seedUpdate } from "../../src/document/edits/seed.ts";
 import { createRandom, randomSession, visibleContent } from "./random-edits.ts";
 

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { LONG } from "@yarrow/testing/rounds";
 import { MemoryStore } from "../../src/memory/memory-store.ts";
-import { isLost } from "../../src/quarantine/lost.ts";
+import { isLost } from "../../src/catalog/lost.ts";
 import type { Peer } from "./cluster.ts";
 import { Cluster, Editor, peerIdOf, textOf } from "./cluster.ts";
 

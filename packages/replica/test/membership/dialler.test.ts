@@ -3,7 +3,7 @@ import type { PeerId, Role } from "@yarrow/protocol";
 import { describe, expect, it } from "vitest";
 import { createConfig } from "../../src/config.ts";
 import { Dialler } from "../../src/membership/dialler.ts";
-import { Directory } from "../../src/membership/directory.ts";
+import { Directory } from "../../src/addresses/directory.ts";
 import { Roster } from "../../src/membership/roster.ts";
 import type { Views } from "../../src/membership/views.ts";
 

@@ -1,7 +1,7 @@
 import { FEATURE_METERING } from "@yarrow/protocol";
 import { describe, expect, it } from "vitest";
 import { LONG } from "@yarrow/testing/rounds";
-import { withoutLoopback } from "../../src/membership/loopback.ts";
+import { withoutLoopback } from "../../src/addresses/loopback.ts";
 import { Cluster, Editor, textOf } from "../engine/cluster.ts";
 import { arrange, MINUTE_MS, traffic } from "./scene.ts";
 

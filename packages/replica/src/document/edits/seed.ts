@@ -14,7 +14,7 @@ import type { Incarnation } from "@yarrow/protocol";
 import { YarrowError } from "@yarrow/protocol";
 import * as encoding from "lib0/encoding";
 import { digest as sha256 } from "lib0/hash/sha256";
-import { revertUpdate } from "../../history/revert.ts";
+import { revertUpdate } from "../revert/revert.ts";
 import { withoutContainers } from "../names/container-ids.ts";
 import { loadDoc } from "../values/load-doc.ts";
 import { findClients, scanUpdate } from "../encoding/scan-update.ts";

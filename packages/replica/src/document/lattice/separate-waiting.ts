@@ -1,12 +1,12 @@
 /** Separates the updates of an ended incarnation into its content and the rest, whose dependencies are missing. */
 import type { ClusterId } from "@yarrow/protocol";
-import { absorb } from "../document/lattice/absorb.ts";
-import type { ClocksAndDeletes } from "../document/lattice/contribution.ts";
-import { createFingerprintKey, toBytes } from "../document/lattice/fingerprint.ts";
-import { Lattice } from "../document/lattice/lattice.ts";
-import { mergeWaiting } from "../document/updates/merge.ts";
-import { scanUpdate } from "../document/encoding/scan-update.ts";
-import { MERGED_LIMITS } from "../document/encoding/update-limits.ts";
+import { absorb } from "./absorb.ts";
+import type { ClocksAndDeletes } from "./contribution.ts";
+import { createFingerprintKey, toBytes } from "./fingerprint.ts";
+import { Lattice } from "./lattice.ts";
+import { mergeWaiting } from "../updates/merge.ts";
+import { scanUpdate } from "../encoding/scan-update.ts";
+import { MERGED_LIMITS } from "../encoding/update-limits.ts";
 
 export interface SeparatedState extends ClocksAndDeletes {
   /** Updates that form a whole document. All fields except `waiting` describe it. */

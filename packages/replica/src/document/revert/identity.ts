@@ -8,8 +8,8 @@
  * Both are JSON text, which conflicts store.
  */
 import * as Y from "yjs";
-import { canonicalJson, jsonValue } from "../document/values/read-roots.ts";
-import type { SharedType } from "../document/values/type-name.ts";
+import { canonicalJson, jsonValue } from "../values/read-roots.ts";
+import type { SharedType } from "../values/type-name.ts";
 import { entryOf, isLive } from "./content-text.ts";
 import type { View } from "./content-text.ts";
 

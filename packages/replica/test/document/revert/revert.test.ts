@@ -2,10 +2,10 @@
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
 import { seeds } from "@yarrow/testing/rounds";
-import { loadDoc } from "../../src/document/values/load-doc.ts";
-import { describeDoc, isLive } from "../../src/history/content-text.ts";
-import { revertUpdate } from "../../src/history/revert.ts";
-import { createRandom, editRandomly, randomSession, visibleContent } from "../document/random-edits.ts";
+import { loadDoc } from "../../../src/document/values/load-doc.ts";
+import { describeDoc, isLive } from "../../../src/document/revert/content-text.ts";
+import { revertUpdate } from "../../../src/document/revert/revert.ts";
+import { createRandom, editRandomly, randomSession, visibleContent } from "../random-edits.ts";
 
 const NONE = new Uint8Array(0);
 

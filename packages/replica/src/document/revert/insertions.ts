@@ -12,8 +12,8 @@
 import * as encoding from "lib0/encoding";
 import { digest as sha256 } from "lib0/hash/sha256";
 import * as Y from "yjs";
-import { itemFrom, itemUpTo } from "../document/edits/cut-items.ts";
-import type { SharedType } from "../document/values/type-name.ts";
+import { itemFrom, itemUpTo } from "./cut-items.ts";
+import type { SharedType } from "../values/type-name.ts";
 import { entryOf, unitTexts } from "./content-text.ts";
 import type { View } from "./content-text.ts";
 

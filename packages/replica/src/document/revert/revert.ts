@@ -19,9 +19,9 @@
  */
 import * as Y from "yjs";
 import { assert } from "@yarrow/protocol";
-import { itemFrom, itemUpTo } from "../document/edits/cut-items.ts";
-import { applyParts, loadDoc } from "../document/values/load-doc.ts";
-import { typeName, type SharedType } from "../document/values/type-name.ts";
+import { itemFrom, itemUpTo } from "./cut-items.ts";
+import { applyParts, loadDoc } from "../values/load-doc.ts";
+import { typeName, type SharedType } from "../values/type-name.ts";
 import { alignMiddle, tokensOf } from "./align-gap.ts";
 import type { MayPair } from "./align-gap.ts";
 import { describeDoc, entryOf, isLive, unitTexts } from "./content-text.ts";

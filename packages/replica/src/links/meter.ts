@@ -11,7 +11,7 @@
 import type { Hello, Message } from "@yarrow/protocol";
 import { FEATURE_METERED, FEATURE_METERING } from "@yarrow/protocol";
 import type { ReplicaConfig } from "../config.ts";
-import { nextPeriod } from "../links/periodic.ts";
+import { nextPeriod } from "./periodic.ts";
 
 /** Messages that leave a link idle. Awareness is renewed for as long as a page is open, and pings would triple its cost. */
 const QUIET: ReadonlySet<Message["type"]> = new Set([

@@ -5,9 +5,9 @@
  * Strings are length-prefixed, so different content cannot produce the same text.
  */
 import * as Y from "yjs";
-import { canonicalTextOfJson, canonicalText } from "../document/values/canonical-value.ts";
-import { contentText } from "../document/values/content-digest.ts";
-import { typeName, type SharedType } from "../document/values/type-name.ts";
+import { canonicalTextOfJson, canonicalText } from "../values/canonical-value.ts";
+import { contentText } from "../values/content-digest.ts";
+import { typeName, type SharedType } from "../values/type-name.ts";
 
 /** Whether an item is visible. */
 export type View = (item: Y.Item) => boolean;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import * as Y from "yjs";
-import { revertUpdate } from "../../src/history/revert.ts";
+import { revertUpdate } from "../../../src/document/revert/revert.ts";
 
 function load(...updates) {
   const doc = new Y.Doc();

@@ -2,7 +2,7 @@ import { lehmer } from "@yarrow/testing/random";
 import type { PeerId, ProcessId } from "@yarrow/protocol";
 import { describe, expect, it } from "vitest";
 import { createConfig } from "../../src/config.ts";
-import { Directory } from "../../src/membership/directory.ts";
+import { Directory } from "../../src/addresses/directory.ts";
 
 const A = "ws://a:1";
 const PEER = "aa".repeat(16) as PeerId;

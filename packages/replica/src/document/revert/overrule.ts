@@ -5,8 +5,8 @@
  * merges a state before its items have been compared with the document's.
  */
 import * as Y from "yjs";
-import { applyParts, loadDoc } from "../document/values/load-doc.ts";
-import { typeName, type SharedType } from "../document/values/type-name.ts";
+import { applyParts, loadDoc } from "../values/load-doc.ts";
+import { typeName, type SharedType } from "../values/type-name.ts";
 import { describeDoc, isLive, unitTexts } from "./content-text.ts";
 import { revertUpdate } from "./revert.ts";
 

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { expect, it } from "vitest";
 import * as Y from "yjs";
-import { revertUpdate } from "../../src/history/revert.ts";
+import { revertUpdate } from "../../../src/document/revert/revert.ts";
 
 const words = (length, stem) => Array.from({ length }, (_, at) => `${stem}${at} `).join("");
 const KEPT = "the spare seal of the pump ";
