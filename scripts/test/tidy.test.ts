@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { llmsText } from "../docs/llms.ts";
 import { drawLayers } from "../tidy/layers.ts";
+import { listedPaths } from "../tidy/listed-paths.ts";
 import { judge } from "../tidy/rules.ts";
 import { readWorkspace } from "../tidy/workspace.ts";
 import type { Workspace } from "../tidy/workspace.ts";
@@ -44,7 +45,8 @@ const TIDY: Tree = {
 };
 
 test("a tidy workspace keeps every rule", () => {
-  const outcomes = judge(plant({}));
+  // The listed paths are those of this repository.
+  const outcomes = judge(plant({})).filter(({ name }) => name !== "listed paths");
   expect(outcomes.flatMap(({ violations }) => violations)).toEqual([]);
 });
 
@@ -96,80 +98,6 @@ describe("layers", () => {
     ]);
   });
 
-  test("the folders of core import downwards only, types included", () => {
-    const tree = {
-      "packages/core/src/http/route.ts": 'import "../store/table.ts";',
-      "packages/core/src/store/table.ts": 'import type { Route } from "../http/route.ts";\nimport "../pool.ts";',
-      "packages/core/src/misc/thing.ts": 'import "../store/table.ts";',
-    };
-    expect(broken("layers", tree).toSorted()).toEqual([
-      "packages/core/src/misc/thing.ts:1 misc/ is not in the table of layers",
-      "packages/core/src/store/table.ts:1 store/ may not import http/route.ts: imports go down only",
-      "packages/core/src/store/table.ts:2 store/ may not import pool.ts: imports go down only",
-    ]);
-  });
-
-  test.each([
-    ["SingleEdit.write(host, edit);", "SingleEdit"],
-    ["new LiveDocument(host, name);", "new LiveDocument"],
-    ["new OwnWritesTable();", "OwnWritesTable"],
-    ['ask({ type: "import" });', 'type: "import"'],
-    ['submit({ type: "edit" });', 'type: "edit"'],
-  ])("a feature writes only through the writer, and not with %s", (code, use) => {
-    expectBroken("layers", { "packages/core/src/features/versions/save.ts": `\n${code}` }, [
-      `packages/core/src/features/versions/save.ts:2 ${use} bypasses the writer: use documents/writer.ts`,
-    ]);
-  });
-
-  test.each([
-    ["replica.read(name, now);", "replica.read"],
-    ['import { loadDoc, readStored } from "@yarrow/replica";', "readStored"],
-    ['import { readRows } from "@yarrow/replica";', "readRows"],
-    ['import { isLost } from "@yarrow/replica";', "isLost"],
-    ["new Inspector(store, clusterId).document(name);", "new Inspector"],
-    ['store.readSnapshot(id, incarnation, "head");', "store.readSnapshot"],
-    ["store.readLog(id, incarnation, 0, 16);", "store.readLog"],
-    ['database.prepare("SELECT segments FROM update_log");', "FROM update_log"],
-  ])("a feature reads only through the reader, and not with %s", (code, use) => {
-    const tree = {
-      "packages/core/src/features/versions/save.ts": `\n${code}\nstore.readLog(id, incarnation, after, 1);`,
-      "packages/core/src/store/table.ts": code,
-    };
-    expectBroken("layers", tree, [
-      `packages/core/src/features/versions/save.ts:2 ${use} bypasses the reader: use documents/reader.ts`,
-    ]);
-  });
-
-  test("the folders of the replica's document import downwards only", () => {
-    const path = "packages/replica/src/document/updates/merge.ts";
-    const source = 'import "../encoding/ranges.ts";\nimport "../../store.ts";\nimport "../values/load-doc.ts";';
-    expectBroken("layers", { [path]: source }, [
-      `${path}:3 updates/ may not import values/load-doc.ts: imports go down only`,
-    ]);
-  });
-
-  test("companions may import the reader, but nothing else of its folder", () => {
-    const source = 'import "../documents/reader.ts";\nimport "../documents/writer.ts";';
-    expectBroken("layers", { "packages/core/src/companions/names.ts": source }, [
-      "packages/core/src/companions/names.ts:2 companions/ may not import documents/writer.ts: imports go down only",
-    ]);
-  });
-
-  test.each([
-    ['indexedDB.open("name");', "indexedDB"],
-    ["let store: IDBObjectStore;", "IDBObjectStore"],
-    ['import "lib0/indexeddb";', "indexeddb"],
-  ])("only the client's storage uses IndexedDB, as in %s", (code, use) => {
-    const tree = {
-      "packages/client/package.json": '{ "name": "@yarrow/client" }',
-      "packages/client/src/storage/back-end.ts": code,
-      "packages/client/src/files/store.ts": `// As indexedDB does.\n${code}`,
-    };
-    expectBroken("layers", tree, [
-      `packages/client/src/files/store.ts:2 ${use} bypasses the owner of storage: use client.storage`,
-    ]);
-  });
-
   test("a relative path does not leave its package", () => {
     expectBroken(
       "layers",
@@ -203,6 +131,138 @@ describe("layers", () => {
   test("a package that the table does not know is refused", () => {
     expectBroken("layers", { ...pack("packages/extra", {}), "packages/extra/src/index.ts": "export {};" }, [
       "packages/extra/package.json extra is not in the table of layers",
+    ]);
+  });
+});
+
+describe("folders", () => {
+  test("the folders of core import downwards only, types included", () => {
+    const tree = {
+      "packages/core/src/http/route.ts": 'import "../store/table.ts";',
+      "packages/core/src/store/table.ts": 'import type { Route } from "../http/route.ts";\nimport "../pool.ts";',
+      "packages/core/src/misc/thing.ts": 'import "../store/table.ts";',
+    };
+    expect(broken("folders", tree).toSorted()).toEqual([
+      "packages/core/src/misc/thing.ts:1 misc/ is not in the table of layers",
+      "packages/core/src/store/table.ts:1 store/ may not import http/route.ts: imports go down only",
+      "packages/core/src/store/table.ts:2 store/ may not import pool.ts: imports go down only",
+    ]);
+  });
+
+  test("the folders of the replica's document import downwards only", () => {
+    const path = "packages/replica/src/document/updates/merge.ts";
+    const source = 'import "../encoding/ranges.ts";\nimport "../../store.ts";\nimport "../values/load-doc.ts";';
+    expectBroken("folders", { [path]: source }, [
+      `${path}:3 updates/ may not import values/load-doc.ts: imports go down only`,
+    ]);
+  });
+
+  test("companions may import the reader, but nothing else of its folder", () => {
+    const source = 'import "../documents/reader.ts";\nimport "../documents/writer.ts";';
+    expectBroken("folders", { "packages/core/src/companions/names.ts": source }, [
+      "packages/core/src/companions/names.ts:2 companions/ may not import documents/writer.ts: imports go down only",
+    ]);
+  });
+
+  test("the folders of the replica import downwards only, apart from the files that all share", () => {
+    const path = "packages/replica/src/document/updates/merge.ts";
+    const tree = {
+      [path]: 'import "../../effect.ts";\nimport type { Link } from "../../links/link.ts";\nimport "../../replica.ts";',
+      "packages/replica/src/effect.ts": 'import type { Entry } from "./catalog/entry.ts";',
+      "packages/replica/src/gossip/gossip.ts": 'import "../links/link.ts";\nimport "../misc/thing.ts";',
+    };
+    expectBroken("folders", tree, [
+      `${path}:2 document/ may not import links/link.ts: imports go down only`,
+      `${path}:3 document/ may not import replica.ts: imports go down only`,
+      "packages/replica/src/gossip/gossip.ts:2 misc/ is not in the table of layers",
+    ]);
+  });
+
+  test("an exception covers one pair of files", () => {
+    const tree = {
+      "packages/replica/src/links/link.ts": 'import "../lag/link-lag.ts";\nimport "../lag/lag.ts";',
+      "packages/replica/src/links/lane.ts": 'import "../lag/link-lag.ts";',
+    };
+    expectBroken("folders", tree, [
+      "packages/replica/src/links/link.ts:2 links/ may not import lag/lag.ts: imports go down only",
+      "packages/replica/src/links/lane.ts:1 links/ may not import lag/link-lag.ts: imports go down only",
+    ]);
+  });
+
+  test("an exception that is no longer needed must go", () => {
+    expectBroken("folders", { "packages/replica/src/links/link.ts": 'import "./lane.ts";' }, [
+      "packages/replica/src/links/link.ts needs no exception for lag/link-lag.ts: remove it from scripts/tidy/folders.ts",
+    ]);
+  });
+});
+
+describe("owners", () => {
+  test.each([
+    ["SingleEdit.write(host, edit);", "SingleEdit"],
+    ["new LiveDocument(host, name);", "new LiveDocument"],
+    ["new OwnWritesTable();", "OwnWritesTable"],
+    ['ask({ type: "import" });', 'type: "import"'],
+    ['submit({ type: "edit" });', 'type: "edit"'],
+  ])("a feature writes only through the writer, and not with %s", (code, use) => {
+    expectBroken("owners", { "packages/core/src/features/versions/save.ts": `\n${code}` }, [
+      `packages/core/src/features/versions/save.ts:2 ${use} bypasses the writer: use documents/writer.ts`,
+    ]);
+  });
+
+  test.each([
+    ["replica.read(name, now);", "replica.read"],
+    ['import { loadDoc, readStored } from "@yarrow/replica";', "readStored"],
+    ['import { readRows } from "@yarrow/replica";', "readRows"],
+    ['import { isLost } from "@yarrow/replica";', "isLost"],
+    ["new Inspector(store, clusterId).document(name);", "new Inspector"],
+    ['store.readSnapshot(id, incarnation, "head");', "store.readSnapshot"],
+    ["store.readLog(id, incarnation, 0, 16);", "store.readLog"],
+    ['database.prepare("SELECT segments FROM update_log");', "FROM update_log"],
+  ])("a feature reads only through the reader, and not with %s", (code, use) => {
+    const tree = {
+      "packages/core/src/features/versions/save.ts": `\n${code}\nstore.readLog(id, incarnation, after, 1);`,
+      "packages/core/src/store/table.ts": code,
+    };
+    expectBroken("owners", tree, [
+      `packages/core/src/features/versions/save.ts:2 ${use} bypasses the reader: use documents/reader.ts`,
+    ]);
+  });
+
+  test.each([
+    ['indexedDB.open("name");', "indexedDB"],
+    ["let store: IDBObjectStore;", "IDBObjectStore"],
+    ['import "lib0/indexeddb";', "indexeddb"],
+  ])("only the client's storage uses IndexedDB, as in %s", (code, use) => {
+    const tree = {
+      "packages/client/package.json": '{ "name": "@yarrow/client" }',
+      "packages/client/src/storage/back-end.ts": code,
+      "packages/client/src/files/store.ts": `// As indexedDB does.\n${code}`,
+    };
+    expectBroken("owners", tree, [
+      `packages/client/src/files/store.ts:2 ${use} bypasses the owner of storage: use client.storage`,
+    ]);
+  });
+});
+
+describe("listed paths", () => {
+  const repository = readWorkspace(fileURLToPath(new URL("../..", import.meta.url)));
+
+  test.each([
+    ["folders.ts", "packages/replica/src/gossip/"],
+    ["folders.ts", "packages/replica/src/links/role-faults.ts"],
+    ["folders.ts", "packages/replica/src/roles.ts"],
+    ["owners.ts", "packages/core/src/documents/own-clients.ts"],
+    ["layers.ts", "apps/peer/deploy/test/"],
+    ["layers.ts", "apps/acceptance/manual/", "@yarrow/acceptance/manual/"],
+    ["layers.ts", "apps/site/", "@yarrow/site/"],
+    ["browser-level.ts", "apps/console/src/"],
+    ["words.ts", "scripts/test/tidy.test.ts"],
+    ["workspace.ts", ".ci/"],
+  ])("%s may not list %s once that has gone", (file, gone, listed = gone) => {
+    const { packages, manifest } = repository;
+    const files = new Map(repository.files.entries().filter(([path]) => !path.startsWith(gone)));
+    expect(listedPaths({ packages, manifest, files, modules: new Map() })).toEqual([
+      { rule: "listed paths", where: `scripts/tidy/${file}`, message: `lists ${listed}, which does not exist` },
     ]);
   });
 });

@@ -17,7 +17,12 @@ import type { Violation } from "./workspace.ts";
 
 const RULE = "browser level";
 /** The sources that run in browsers. Their own projects check them. */
-const BROWSER_SOURCES = ["packages/client/src/", "packages/ui/src/", "apps/console/src/", "apps/playground/src/"];
+export const BROWSER_SOURCES = [
+  "packages/client/src/",
+  "packages/ui/src/",
+  "apps/console/src/",
+  "apps/playground/src/",
+];
 const CLIENT_SETTINGS = join(import.meta.dirname, "../../packages/client/tsconfig.json");
 const COMPILER = join(import.meta.dirname, "../../node_modules/typescript/bin/tsc");
 const DIAGNOSTIC = /^(.+)\((\d+),\d+\): error TS\d+: (.*)$/gm;

@@ -14,12 +14,12 @@ const BANNED: readonly Banned[] = [
 ];
 
 /** This rule and its test have to contain the banned words. */
-const EXEMPT = /^scripts\/(?:tidy\/words|test\/tidy[^/]*)\.ts$/;
+export const EXEMPT_FROM_WORDS = ["scripts/tidy/words.ts", "scripts/test/tidy.test.ts"];
 
 export const words: Rule = (workspace) => {
   const violations: Violation[] = [];
   for (const [path, text] of workspace.files) {
-    if (EXEMPT.test(path)) continue;
+    if (EXEMPT_FROM_WORDS.includes(path)) continue;
     for (const [index, line] of text.split("\n").entries()) {
       for (const { pattern, reason } of BANNED) {
         const found = pattern.exec(line)?.[0];

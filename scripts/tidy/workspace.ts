@@ -61,7 +61,7 @@ export interface Workspace {
   readonly modules: ReadonlyMap<string, Module>;
 }
 
-const ROOTS = ["packages", "apps", "scripts", "docs", ".ci"];
+export const ROOTS = ["packages", "apps", "scripts", "docs", ".ci"];
 const IGNORED_FOLDERS = new Set(["node_modules", "dist", ".next", ".temp", "coverage", "test-results"]);
 const TEXT = /\.(?:ts|tsx|js|mjs|cjs|json|yaml|yml|md|html|css|sh|py)$|^(?:run|LICENSE|llms\.txt)$/;
 const MODULE = /\.(?:ts|tsx|js|mjs)$/;
