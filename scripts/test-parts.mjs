@@ -2,7 +2,7 @@
  * Which test files the gate runs, and how the full run before a release is divided into parts.
  *
  * A path is a file, or a folder that ends with a slash. `programs` are what `.ci/prepare.sh` installs, and `steps` are
- * what `npm test` runs besides the test files.
+ * what `npm test` runs besides the test files. Tests that follow a guide need `pack`.
  */
 import { globSync } from "node:fs";
 import { basename, join, sep } from "node:path";
@@ -16,7 +16,7 @@ export const GATE = {
     "apps/acceptance/releases/",
     "packages/client/test/browser.e2e.test.ts",
   ],
-  steps: ["checks", "packages", "previous manual"],
+  steps: ["checks", "pack", "packages", "previous manual"],
   programs: ["chromium", "curl", "openssl"],
 };
 
@@ -41,16 +41,16 @@ export const PARTS = {
   },
   command: {
     paths: ["apps/console/", "apps/peer/", "apps/playground/", "packages/ui/"],
-    steps: [],
+    steps: ["pack"],
     programs: ["chromium", "curl", "openssl", "postgresql"],
   },
   acceptance: {
     paths: ["apps/acceptance/", "apps/examples/"],
-    steps: ["packages", "previous manual"],
+    steps: ["pack", "packages", "previous manual"],
     programs: ["chromium", "curl", "firefox", "nginx", "openssl", "windows"],
   },
   tools: { paths: ["apps/bench/", "scripts/"], steps: [], programs: ["openssl"] },
-  deploy: { paths: ["apps/peer/deploy/"], steps: [], programs: ["deploy"] },
+  deploy: { paths: ["apps/peer/deploy/"], steps: ["pack"], programs: ["deploy"] },
 };
 
 /** The paths of all test files, relative to the repository. */

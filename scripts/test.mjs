@@ -153,9 +153,8 @@ async function runPlan(plan, order) {
   env.TEST_THREADS_URL = new URL("../apps/peer/dist/", import.meta.url).href;
   // The site comes after the checks, which would read its temporary files.
   const checkedAfterBuild = runInOrder([...(has("checks") ? checksAfterBuild : []), ...(has("site") ? [site] : [])]);
-  const needsPack = plan.full.length > 0;
-  const packing = await runInOrder(needsPack ? [pack] : []);
-  if (needsPack) env.YARROW_TEST_PACKED = packedFolder;
+  const packing = await runInOrder(has("pack") ? [pack] : []);
+  if (has("pack")) env.YARROW_TEST_PACKED = packedFolder;
   // These run concurrently: installs wait for the network, tests wait for timers, and most checks use one core.
   const lanes = [
     stepsOfPackage.filter(({ name }) => has(name)),
