@@ -6,10 +6,11 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../../../.."
 
 . .ci/prepare.sh
 prepare_deploy
-install_debian qemu-system-x86_64 qemu-system-x86
-install_debian mke2fs e2fsprogs
-install_conda kubelet "kubernetes-node=$KUBERNETES_VERSION"
-install_conda coredns coredns
+need_debian qemu-system-x86_64 qemu-system-x86
+need_debian mke2fs e2fsprogs
+need_conda kubelet "kubernetes-node=$KUBERNETES_VERSION"
+need_conda coredns coredns
+install_missing
 PATH=$PWD/node_modules/.bin:$PATH
 npm run --silent setup
 npm run --silent build
