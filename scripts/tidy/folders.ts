@@ -21,9 +21,10 @@ const CORE_FOLDERS = [
   ..."client base api scopes store documents/reader.ts companions auth members links engine sessions documents".split(
     " ",
   ),
-  ..."revocations authors history versions usage lineage files conflicts moves content loading query records collections consumers storing"
-    .split(" ")
-    .map((feature) => `features/${feature}`),
+  ...[
+    ..."revocations authors history versions usage lineage files conflicts roles moves content loading".split(" "),
+    ..."query consumers storing deletions records collections".split(" "),
+  ].map((feature) => `features/${feature}`),
   ..."backup database-transfer repair archive http metrics server spaces settling threads peer".split(" "),
 ];
 

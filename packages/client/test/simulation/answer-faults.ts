@@ -49,14 +49,20 @@ function heldAnswer(): Promise<void> | undefined {
 
 const strikes = (fault): boolean => failing?.fault === fault && !office.getStore() && failing.left-- > 0;
 
-function wrap(prototype, method, wrapper): void {
-  const original = prototype[method];
-  prototype[method] = function (...args) {
+function wrap(target, method, wrapper): void {
+  const original = target[method];
+  target[method] = function (...args) {
     return wrapper((...others) => original.apply(this, others.length > 0 ? others : args), ...args);
   };
 }
 
-wrap(RunningPeer.prototype, "synced", (call) => heldAnswer()?.then(() => call()) ?? call());
+const startPeer = Reflect.get(RunningPeer.prototype, "start");
+RunningPeer.prototype.start = function () {
+  const { kernel, features } = this.services;
+  for (const parts of [kernel, features.collections, features.records])
+    wrap(parts, "synced", (call) => heldAnswer()?.then(() => call()) ?? call());
+  return startPeer.call(this);
+};
 wrap(Turns.prototype, "after", (call) => call().then(heldAnswer));
 wrap(ServedRecords.prototype, "get", (call, name, form, read, bytesOf) =>
   call(name, form, () => (strikes("read") ? Promise.reject(new Error(INJECTED)) : read()), bytesOf),

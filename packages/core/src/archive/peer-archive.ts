@@ -28,6 +28,7 @@ import type {
 } from "./archive-messages.ts";
 import { unconfirmedErasure, UNORDERED_STORE } from "./object-store/object-store.ts";
 import { isFolder } from "./object-store/pinned-store.ts";
+import type { Erasures } from "../documents/erasures.ts";
 
 /**
  * How long unarchived rows are kept beyond the history window. After that they are pruned, leaving a gap in the
@@ -113,6 +114,11 @@ export class PeerArchive {
     if (fact.kind === "link-up") this.#links.add(fact.link);
     else if (fact.kind !== "link-down" || !this.#links.delete(fact.link)) return;
     Atomics.store(this.#cutOff, 0, this.#links.size === 0 ? 1 : 0);
+  }
+
+  /** The archive exists before the replica does, so it joins the erasures later. */
+  registerWith(erasures: Erasures): void {
+    erasures.register({ kind: "archive", url: this.status.url, erase: (name, signal) => this.erase(name, signal) });
   }
 
   get status(): ArchiveStatus {

@@ -8,28 +8,22 @@ import { messageOf } from "../base/errors/error-message.ts";
 import { BACKUP_BYTES_PER_SECOND } from "../base/limits.ts";
 import { performance } from "../base/time/performance.ts";
 import { unlessAborted } from "../base/concurrency/unless-aborted.ts";
-import type { LogLine } from "../base/monitoring/log.ts";
-import type { Problems } from "../base/monitoring/problems.ts";
-import type { SqliteStore } from "../store/sqlite-store.ts";
 import type { BackupManifest, BackupOptions, BackupStatus, BackupSchedule, BackupProgress } from "../api/backup.ts";
+import type { Kernel } from "../documents/kernel.ts";
 import { doubtfulName } from "./doubtful.ts";
 import { mayHold } from "./may-hold.ts";
 import { backupSlots, runBackup } from "./run-backup.ts";
 import { ScheduledBackups } from "./schedule.ts";
 import type { WriteBackup } from "./write-backup.ts";
 
-type Held = Pick<SqliteStore, "folder" | "holdCheckpoints" | "readPeerId" | "searchMarks" | "syncs">;
-
-interface BackupsParts {
-  readonly store: Held;
-  readonly options: { readonly backups: BackupSchedule | undefined; readonly log: (line: LogLine) => void };
+export interface BackupsParts extends Pick<Kernel, "store" | "log" | "problems"> {
+  readonly schedule: BackupSchedule | undefined;
   /** Called after each backup, once checkpoints are allowed again. */
   readonly ended: () => void;
   /** Whether the documents are still to arrive with the initial sync. */
   readonly isFilling: () => boolean;
   /** Whether the initial sync is unfinished, even if clients no longer wait for it. */
   readonly isUnsynced: () => boolean;
-  readonly problems: Problems;
 }
 
 /** A larger difference between the wall clock and the monotonic clock means that the wall clock was set back. */
@@ -51,7 +45,7 @@ export class Backups {
 
   constructor(parts: BackupsParts) {
     this.#parts = parts;
-    const { backups: schedule } = parts.options;
+    const { schedule } = parts;
     if (schedule === undefined) return;
     this.#scheduled = new ScheduledBackups({
       schedule,
@@ -192,7 +186,7 @@ export class Backups {
   }
 
   #tell({ rows, database, root, lastSequence, unreadable }: BackupManifest, file: string): void {
-    const { log } = this.#parts.options;
+    const { log } = this.#parts;
     const fields = { file, bytes: database.bytes, root, lastSequence };
     log({ level: "info", message: "backed up", fields });
     if (unreadable) log({ level: "warn", message: "the backup lacks lost documents", fields: { file, unreadable } });

@@ -11,7 +11,6 @@
 import fs from "node:fs";
 import type { IncomingMessage } from "node:http";
 import path from "node:path";
-import type { Replica } from "@yarrow/replica";
 import type { WebSocket } from "ws";
 import { runInBackupThread } from "../backup/run-backup.ts";
 import type { Delays } from "../base/time/delays.ts";
@@ -19,10 +18,10 @@ import { messageOf } from "../base/errors/error-message.ts";
 import { removeAsync } from "../base/files/held-files.ts";
 import { openFile } from "../base/files/open-file.ts";
 import { CLOSE_TIMEOUT_MS } from "../base/limits.ts";
-import type { LogLine } from "../base/monitoring/log.ts";
 import { Slots } from "../base/concurrency/shared-slots.ts";
 import { unlessAborted } from "../base/concurrency/unless-aborted.ts";
 import { truncateReason } from "../base/network/web-sockets.ts";
+import type { Kernel } from "../documents/kernel.ts";
 import type { LinkVerdict } from "../links/link-guard.ts";
 import type { PeerCredentials } from "../members/credentials.ts";
 import { DATABASE_FILE } from "../store/database-file.ts";
@@ -30,7 +29,6 @@ import { checkUploadMayGrow } from "../store/disk-space/disk-space.ts";
 import { expendables } from "../store/disk-space/expendable-files.ts";
 import type { Expendable } from "../store/disk-space/expendable-files.ts";
 import { SCHEMA_NEWEST } from "../store/migrations.ts";
-import type { SqliteStore } from "../store/sqlite-store.ts";
 import { TRANSFER_CHUNK_BYTES, TRANSFER_MS_MAX, TRANSFER_QUEUE_MS_MAX, TRANSFER_REQUESTS_MAX } from "./limits.ts";
 import { TRANSFER_FILES, TRANSFER_VERSION } from "./messages.ts";
 import type { TransferMessage, TransferRequest } from "./messages.ts";
@@ -39,19 +37,13 @@ import { BEATS_PER_STALL, watchStall } from "./stall.ts";
 import { isAuthenticatedWriter } from "./trust.ts";
 import type { WriteCopy } from "./write-copy.ts";
 
-export interface GiverParts {
+export interface GiverParts extends Pick<Kernel, "log" | "store" | "replica" | "clock" | "queue"> {
   readonly options: {
     readonly databaseTransfer: boolean;
     readonly metered: boolean;
     readonly delays: Delays;
-    readonly log: (line: LogLine) => void;
   };
-  readonly store: SqliteStore;
-  readonly replica: Replica;
   readonly credentials: PeerCredentials;
-  readonly clock: () => number;
-  /** Stores how far the background work has come, so that the receiver does not repeat it. */
-  readonly saveProgress: () => Promise<void>;
   readonly mayCopyProjection: () => boolean;
 }
 
@@ -138,7 +130,7 @@ export class TransferGiver {
   /** Never rejects. */
   async #run(transfer: Transfer): Promise<void> {
     const { webSocket, verdict, signal, abort } = transfer;
-    const { options, store, credentials } = this.#parts;
+    const { options, store, credentials, log } = this.#parts;
     const deadline = setTimeout(() => abort(`the transfer took longer than ${TRANSFER_MS_MAX} ms`), TRANSFER_MS_MAX);
     try {
       const clusterId = store.syncs.peek(() => store.readClusterId())!;
@@ -151,12 +143,12 @@ export class TransferGiver {
       await this.#send(transfer, { type: "end" });
       leaveOpenWhileRead(webSocket, options.delays.transferStallMs);
       const fields = { address: verdict.source, bytes };
-      options.log({ level: "info", message: "sent a copy of the databases to a new peer", fields });
+      log({ level: "info", message: "sent a copy of the databases to a new peer", fields });
     } catch (error) {
       const reason = messageOf(signal.aborted ? signal.reason : error);
       giveUp(webSocket, reason);
       const fields = { address: verdict.source, reason };
-      options.log({ level: "warn", message: "a database transfer to a new peer was aborted", fields });
+      log({ level: "warn", message: "a database transfer to a new peer was aborted", fields });
     } finally {
       clearTimeout(deadline);
     }
@@ -203,7 +195,8 @@ export class TransferGiver {
   }
 
   async #writeFiles(transfer: Transfer, job: WriteCopy): Promise<void> {
-    await unlessAborted(this.#parts.saveProgress(), transfer.signal);
+    // The receiver must not repeat the background work that is done.
+    await unlessAborted(this.#parts.queue.saveMarks(), transfer.signal);
     await this.#removeFiles();
     this.#mayHaveFiles = true;
     await fs.promises.mkdir(this.#staging, { mode: 0o700 });

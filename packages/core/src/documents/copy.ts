@@ -10,26 +10,21 @@ import type { CopyResult } from "../api/copy.ts";
 import type { WriteOptions } from "../api/documents.ts";
 import { WORK_SMALL_BYTES_MAX } from "../base/limits.ts";
 import type { NamedIncarnation } from "../companions/records.ts";
-import type { RunTask, TaskRunner } from "../engine/tasks.ts";
+import type { RunTask } from "../engine/tasks.ts";
 import { copyContent } from "./copy-content.ts";
 import type { CopyWork, TASKS } from "./copy-content.ts";
 import { CopiesMissingError } from "./document-handle.ts";
 import { emptyDocumentUpdate } from "./empty-document.ts";
-import type { SqliteStore } from "../store/sqlite-store.ts";
 import { incarnationOf, requireLiving } from "./reader.ts";
-import type { DocumentReader, LivingDocument, Reading } from "./reader.ts";
+import type { LivingDocument, Reading } from "./reader.ts";
 import { EMPTY_STATE, deletedMeanwhile } from "./writer.ts";
-import type { Writer } from "./writer.ts";
 import type { Acting } from "./actor.ts";
+import type { Kernel } from "./kernel.ts";
 
-export interface CopyHost {
-  readonly store: SqliteStore;
-  readonly writer: Writer;
-  readonly committed: () => Promise<void>;
-  readonly tasks: TaskRunner;
-  readonly reader: DocumentReader;
-  readonly assertOpen: () => void;
-  readonly keepDeleted: boolean;
+export interface CopyHost extends Pick<
+  Kernel,
+  "store" | "writer" | "committed" | "tasks" | "reader" | "assertOpen" | "replica"
+> {
   /** Undefined if no document has files. Errors: YARROW_FILE_INCOMPLETE. */
   readonly filesOf: (name: string) => Promise<FilesCopy> | undefined;
 }
@@ -52,9 +47,9 @@ export class DocumentCopier {
   readonly #host: CopyHost;
   readonly #run: RunTask<typeof TASKS>;
 
-  constructor(host: CopyHost) {
-    this.#host = host;
-    this.#run = host.tasks.of("copy", uncopyable);
+  constructor(kernel: Kernel, filesOf: CopyHost["filesOf"]) {
+    this.#host = { ...kernel, filesOf };
+    this.#run = kernel.tasks.of("copy", uncopyable);
   }
 
   /** See `Peer.copy`. */
@@ -109,7 +104,7 @@ export class DocumentCopier {
   }
 
   content(source: LivingDocument, purpose: CopyWork["purpose"]): Promise<Uint8Array | undefined> {
-    const [{ name }, how] = [source.row, { purpose, keepDeleted: this.#host.keepDeleted }];
+    const [{ name }, how] = [source.row, { purpose, keepDeleted: this.#host.replica.config.keepDeleted > 0 }];
     return source.decode(
       INLINE_BYTES_MAX,
       (parts, deleteSet) => {

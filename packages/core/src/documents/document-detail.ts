@@ -1,7 +1,7 @@
 /** Listing and reading documents for the public API (`peer.documents` and `peer.show`). */
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import { listVisible } from "@yarrow/replica";
-import type { DocumentRow, Store } from "@yarrow/replica";
+import type { DocumentRow, Replica, Store } from "@yarrow/replica";
 import { DOCUMENTS_PAGE, DOCUMENTS_PAGE_MAX } from "../base/limits.ts";
 import type { DocumentDetail, DocumentInfo, ListOptions } from "../api/documents.ts";
 import { stopped } from "../engine/tasks.ts";
@@ -9,7 +9,7 @@ import type { WorkerPool } from "../engine/worker-pool.ts";
 import type { JobResult } from "../engine/jobs.ts";
 import type { Aspect, Aspects, Wanted } from "../engine/aspects.ts";
 import { lostError, readDocument, storedBytes } from "./reader.ts";
-import type { Reading } from "./reader.ts";
+import type { DocumentReader, Reading } from "./reader.ts";
 
 export type Described<Some extends Aspect> = Omit<DocumentDetail, Aspect> & Pick<Aspects, Some>;
 
@@ -19,6 +19,14 @@ export type Show = <Some extends Aspect>(
   wanted: Wanted<Some>,
   onRead?: () => void,
 ) => Promise<Described<Some> | undefined>;
+
+export function showWith(reader: DocumentReader, pool: WorkerPool, replica: Pick<Replica, "config">): Show {
+  return (name, wanted, onRead) =>
+    reader.use(name, (document) => {
+      onRead?.();
+      return describeDocument(pool, name, document, { ...wanted, keepDeleted: replica.config.keepDeleted > 0 });
+    });
+}
 
 /** Larger documents are decoded in the worker thread, which takes about 100 ms to start. */
 const INLINE_BYTES_MAX = 2 * 1024;
@@ -34,7 +42,7 @@ const LOSS: Record<Reading["state"], Pick<DocumentInfo, "unreadable" | "incomple
 /**
  * Returns undefined if the name was never written. Errors: YARROW_DOCUMENT_QUARANTINED if the content cannot be read.
  */
-export async function describeDocument<Some extends Aspect>(
+async function describeDocument<Some extends Aspect>(
   pool: WorkerPool,
   name: string,
   document: Reading,

@@ -1,11 +1,12 @@
 /**
  * Permanent erasure of documents. An erasure is a special incarnation (see `ERASURE_STEP`), and the commit that adopts
- * it deletes the document's rows, whichever peer started it. Traces then remain in free database pages and in the query
- * projection, which this module scrubs in the background. The database records that a scrub is due, so it resumes after
- * a crash.
+ * it deletes the document's rows, whichever peer started it. Traces then remain in free database pages and at the
+ * holders of copies, which this module scrubs in the background. The database records that a scrub is due, so it resumes
+ * after a crash.
  */
 import { abortWith } from "@yarrow/client/wire";
 import { ERASURE_STEP, isAlive, lastErasure, YarrowError } from "@yarrow/protocol";
+import type { Incarnation } from "@yarrow/protocol";
 import { checkName, StoreFullError } from "@yarrow/replica";
 import type { DocumentRow, Fact } from "@yarrow/replica";
 import { sleep } from "../base/time/background.ts";
@@ -14,15 +15,12 @@ import { fenceOf } from "../companions/records.ts";
 import type { NamedIncarnation } from "../companions/records.ts";
 import { NO_EVIDENCE, withAbsence } from "../companions/row-marks.ts";
 import type { RowEvidence } from "../companions/row-marks.ts";
-import type { NameQueue } from "../engine/name-queue.ts";
 import { CompanionEraser } from "./companion-eraser.ts";
 import { checkTimeout } from "./fresh-reads.ts";
 import { unlessAborted } from "../base/concurrency/unless-aborted.ts";
-import type { LogLine } from "../base/monitoring/log.ts";
-import type { Scheduler } from "../base/time/scheduler.ts";
-import type { SqliteStore } from "../store/sqlite-store.ts";
 import { unlessFollower } from "./writer.ts";
-import type { Writer } from "./writer.ts";
+import type { EraseReport } from "../api/documents.ts";
+import type { Kernel } from "./kernel.ts";
 
 /** One scrubbing step blocks the event loop this long, or longer on a slow disk. An equal or longer pause follows. */
 const PORTION_MS = 8;
@@ -34,31 +32,33 @@ const WIPED_MS = 120_000;
 
 const UNFIT = "the erased rows are deleted, but the free pages of this database cannot be overwritten";
 
-interface ErasuresParts {
-  readonly scheduler: Scheduler;
-  readonly store: SqliteStore;
-  readonly writer: Writer;
-  readonly queue: NameQueue;
-  readonly queries: { wipe(): Promise<void> };
-  readonly archive: { erase(name: string, signal: AbortSignal): Promise<number | undefined> } | undefined;
-  /** Throws while a bridge to another server would bring the document back. */
-  readonly assertMayDelete: (name: string) => void;
+interface ErasuresParts extends Pick<
+  Kernel,
+  "scheduler" | "store" | "writer" | "queue" | "synced" | "closing" | "assertMayDelete" | "log" | "fail"
+> {
   readonly reachOf: (name: string) => Reach;
   /** The parts of the files that an erasure of this name covers, whether or not they have been erased yet. */
   readonly filesOf: (name: string) => DocumentRow[];
-  /** Removes the resumable uploads of erased documents, which lie outside the database. */
-  readonly sweepUploads: () => Promise<void>;
   /** Finishes the erasure under these names; see `lineage/finisher.ts`. */
   readonly settle: (names: readonly string[]) => Promise<void>;
   /** Writes the author records that are still in memory. */
   readonly flush: () => Promise<void>;
-  /** Removes the copies that cannot be scrubbed. */
-  readonly onErased: () => void;
-  /** Aborts a database transfer, and removes its files. */
-  readonly stopTransfer: () => Promise<void>;
-  readonly log: (line: LogLine) => void;
-  readonly onFailed: (error: unknown) => void;
 }
+
+/** A part that keeps content outside the store. Its kind says how an erasure reaches that content. */
+export type CopyHolder =
+  /** Whole copies of the database, which cannot be scrubbed. They go first, because a copy may still be growing. */
+  | { readonly kind: "discarded"; discard(): Promise<void> | void }
+  /** Files from which the holder removes whatever the store has erased. */
+  | { readonly kind: "scrubbed"; scrub(): Promise<void> }
+  /** An object store, from which each name is erased; see `PeerArchive.erase`. A peer has at most one. */
+  | {
+      readonly kind: "archive";
+      readonly url: string;
+      erase(name: string, signal: AbortSignal): Promise<number | undefined>;
+    }
+  /** Files that a peer never changes. The report of an erasure lists those that may have the content. */
+  | { readonly kind: "reported"; holding(name: string, erasure: Incarnation): readonly string[] };
 
 /** How far an erasure of a name reaches; see `lineage/erasure-reach.ts`. */
 export interface Reach {
@@ -82,12 +82,12 @@ export type ErasedState = "alive" | "deleted" | "erased";
 
 export class Erasures {
   readonly #parts: ErasuresParts;
-  readonly #closing = new AbortController();
-  /** Counts erasures. Each one requires the query projection to be scrubbed again. */
+  /** Counts erasures. Each one requires the holders of copies to be asked again. */
   #erased = 0;
   #running: Promise<void> | undefined;
   #isUnfit = false;
   readonly #companions: CompanionEraser;
+  readonly #holders: CopyHolder[] = [];
 
   constructor(parts: ErasuresParts) {
     this.#parts = parts;
@@ -98,6 +98,15 @@ export class Erasures {
 
   get isScrubbing(): boolean {
     return this.#running !== undefined;
+  }
+
+  /** Call it before `start`. */
+  register(holder: CopyHolder): void {
+    this.#holders.push(holder);
+  }
+
+  holders<Kind extends CopyHolder["kind"]>(kind: Kind): Extract<CopyHolder, { kind: Kind }>[] {
+    return this.#holders.filter((holder): holder is Extract<CopyHolder, { kind: Kind }> => holder.kind === kind);
   }
 
   /** Resumes work that the previous process left unfinished. */
@@ -134,19 +143,17 @@ export class Erasures {
   }
 
   async reach(name: string): Promise<Reach> {
-    await this.#parts.store.syncs.synced();
-    this.#closing.signal.throwIfAborted();
+    await this.#parts.synced();
     return this.#parts.reachOf(name);
   }
 
   /** Removes one ended incarnation from this peer's disk and archive, because its document was erased elsewhere. */
   async purge(name: string, incarnation: number): Promise<void> {
-    const { store, archive } = this.#parts;
-    await store.syncs.synced();
-    this.#closing.signal.throwIfAborted();
+    const { store, synced, closing } = this.#parts;
+    await synced();
     const { id } = store.readDocument(name)!;
     // The archive may have content whose history has expired here. It finishes in the background.
-    archive?.erase(name, this.#closing.signal).catch(() => undefined);
+    for (const archive of this.holders("archive")) archive.erase(name, closing).catch(() => undefined);
     if (store.incarnationBefore(id, incarnation + 1) !== incarnation) return;
     await store.syncs.write(() => store.transaction(() => store.eraseIncarnation(id, incarnation)));
     this.#wipe();
@@ -154,9 +161,8 @@ export class Erasures {
 
   /** The stored incarnation and fence of any name, even a hidden one. Undefined if it has never existed. */
   async read(name: string): Promise<{ readonly incarnation: number; readonly fence: readonly number[] } | undefined> {
-    const { store } = this.#parts;
-    await store.syncs.synced();
-    this.#closing.signal.throwIfAborted();
+    const { store, synced } = this.#parts;
+    await synced();
     const row = store.readDocument(name);
     if (row === undefined || row.incarnation === 0) return undefined;
     return { incarnation: row.incarnation, fence: withAbsence(store, row, fenceOf(row)) };
@@ -216,18 +222,19 @@ export class Erasures {
   }
 
   /** Erases the document from the archive; see `PeerArchive.erase`. Returns undefined if there is no archive. */
-  async unarchive(name: string, signal: AbortSignal | undefined): Promise<{ objects: number | undefined } | undefined> {
-    const { archive } = this.#parts;
+  async unarchive(name: string, signal: AbortSignal | undefined): Promise<EraseReport["archive"]> {
+    const [archive] = this.holders("archive");
     if (archive === undefined) return undefined;
     const former = new Set((await this.reach(name)).former.map((place) => place.name));
     const erased = [...former].flatMap((one) => this.#companions.erased(one));
     const hidden = [...this.#companions.outdated(name), ...erased, ...this.#parts.filesOf(name)];
     const names = [name, ...former, ...hidden.map((row) => row.name)];
     const ended = new AbortController();
-    const release = abortWith(ended, signal, this.#closing.signal);
+    const release = abortWith(ended, signal, this.#parts.closing);
     const counts = await Promise.all(names.map((one) => archive.erase(one, ended.signal))).finally(release);
     // An object usually holds several of these documents, so the counts cannot be added.
     return {
+      url: archive.url,
       objects: counts.includes(undefined) ? undefined : counts.reduce((most, count) => Math.max(most!, count!)),
     };
   }
@@ -240,7 +247,7 @@ export class Erasures {
     checkTimeout(timeoutMs);
     const timeout = AbortSignal.timeout(timeoutMs);
     const ended = new AbortController();
-    const release = abortWith(ended, signal, this.#closing.signal, timeout);
+    const release = abortWith(ended, signal, this.#parts.closing, timeout);
     try {
       if (this.#running !== undefined) await unlessAborted(this.#running, ended.signal);
     } catch (error) {
@@ -254,29 +261,25 @@ export class Erasures {
     });
   }
 
-  /** Stops scrubbing. It resumes after the next start. */
-  async close(reason: Error): Promise<void> {
-    this.#closing.abort(reason);
+  /** Waits until scrubbing has stopped. It resumes after the next start. */
+  async close(): Promise<void> {
     await this.#running;
   }
 
   #wipe(): void {
     this.#erased++;
     this.#running ??= this.#run().catch((error: unknown) => {
-      if (!this.#closing.signal.aborted) this.#parts.onFailed(error);
+      if (!this.#parts.closing.aborted) this.#parts.fail(error);
     });
   }
 
   async #run(): Promise<void> {
-    const { store, queries, sweepUploads, onErased, stopTransfer, log } = this.#parts;
-    const { signal } = this.#closing;
-    for (let projected = 0; !signal.aborted;) {
-      if (projected !== this.#erased) {
-        projected = this.#erased;
-        if (store.isErasing) onErased();
-        await stopTransfer();
-        await queries.wipe();
-        await sweepUploads();
+    const { store, log, closing: signal } = this.#parts;
+    for (let asked = 0; !signal.aborted;) {
+      if (asked !== this.#erased) {
+        asked = this.#erased;
+        await Promise.all(this.holders("discarded").map(async (holder) => holder.discard()));
+        for (const holder of this.holders("scrubbed")) await holder.scrub();
         continue;
       }
       const began = performance.now();
@@ -285,7 +288,7 @@ export class Erasures {
       const isOver = wiped === "unfit" || (wiped === "all" && (await store.finishWiping()));
       if (!isOver) {
         await sleep(wiped === "more" ? pauseMs : WAIT_MS, undefined, { signal, ref: false }).catch(() => undefined);
-      } else if (projected === this.#erased) {
+      } else if (asked === this.#erased) {
         this.#isUnfit = wiped === "unfit";
         if (this.#isUnfit) log({ level: "error", message: UNFIT, fields: {} });
         this.#running = undefined;

@@ -7,15 +7,11 @@ import { eraOf, familyOf } from "../companions/names.ts";
 import { incarnationOf } from "./reader.ts";
 import { keptRecord, removedRecord } from "../companions/records.ts";
 import { REMOVED_MARK, decodeDescription } from "../companions/stored-version.ts";
-import type { SqliteStore } from "../store/sqlite-store.ts";
 import { checkState } from "./checked-updates.ts";
-import type { Writer } from "./writer.ts";
 import type { Acting } from "./actor.ts";
+import type { Kernel } from "./kernel.ts";
 
-export interface ImportStateHost {
-  readonly writer: Writer;
-  readonly store: SqliteStore;
-  readonly assertMayDelete: (name: string) => void;
+export interface ImportStateHost extends Pick<Kernel, "writer" | "store" | "assertMayDelete"> {
   /** Where a part of a file is stored. Undefined for other companions. */
   readonly fileName: (name: string, companion: string) => string | undefined;
 }

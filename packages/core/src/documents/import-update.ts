@@ -6,16 +6,12 @@ import { isUint8Array } from "node:util/types";
 import { YarrowError } from "@yarrow/protocol";
 import { MERGED_LIMITS, checkName, encodeStateVector, scanUpdate } from "@yarrow/replica";
 import type { Sender } from "@yarrow/replica";
-import type { Writer } from "./writer.ts";
 import { messageOf } from "../base/errors/error-message.ts";
-import type { WorkerPool } from "../engine/worker-pool.ts";
 import { asEncodingV1 } from "./convert-update.ts";
 import type { Acting } from "./actor.ts";
+import type { Kernel } from "./kernel.ts";
 
-export interface ImportHost {
-  readonly writer: Writer;
-  readonly pool: WorkerPool;
-}
+export type ImportHost = Pick<Kernel, "writer" | "pool">;
 
 /**
  * Resolves to a consistency token once the update is committed here and on the required number of other peers. Errors:

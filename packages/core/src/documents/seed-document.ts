@@ -6,25 +6,19 @@ import { isUint8Array } from "node:util/types";
 import { isAlive, writtenIncarnation, YarrowError } from "@yarrow/protocol";
 import { checkName, doWork, seedUpdate } from "@yarrow/replica";
 import type { Incarnation } from "@yarrow/protocol";
-import type { HandleHost } from "./document-handle.ts";
-import type { DocumentInfo, ListOptions } from "../api/documents.ts";
 import { EMPTY_STATE } from "./writer.ts";
-import type { Writer } from "./writer.ts";
 import type { WorkerPool } from "../engine/worker-pool.ts";
 import { asEncodingV1 } from "./convert-update.ts";
 import type { Acting } from "./actor.ts";
+import { listDocuments } from "./document-detail.ts";
+import type { Kernel } from "./kernel.ts";
 
 /**
  * Larger content is prepared in the worker thread. For smaller content, the round trip would cost more than the work.
  */
 const INLINE_BYTES_MAX = 32 * 1024;
 
-export interface SeedHost {
-  readonly handles: HandleHost;
-  readonly writer: Writer;
-  readonly pool: WorkerPool;
-  readonly documents: (options: ListOptions) => Promise<DocumentInfo[]>;
-}
+export type SeedHost = Pick<Kernel, "handles" | "writer" | "pool" | "store" | "assertOpen">;
 
 export class Seeds {
   readonly #host: SeedHost;
@@ -53,8 +47,11 @@ export class Seeds {
   }
 
   async #incarnationOf(name: string): Promise<Incarnation> {
+    const { store, assertOpen } = this.#host;
+    await store.syncs.synced();
+    assertOpen();
     // A name sorts before all longer names that start with it.
-    const [found] = await this.#host.documents({ prefix: name, limit: 1, deleted: true });
+    const [found] = listDocuments(store, { prefix: name, limit: 1, deleted: true });
     return found?.name === name ? found.incarnation : 0;
   }
 

@@ -31,7 +31,8 @@ import { Reply } from "./reply.ts";
 import { includes } from "./rights.ts";
 import type { Right } from "./rights.ts";
 import { actorOf } from "./route.ts";
-import type { Caller, HostSources, RequestContext, Route, Scope, Sources } from "./route.ts";
+import type { Caller, RequestContext, Route, Scope } from "./route.ts";
+import type { HostSources, Sources } from "./sources.ts";
 import { findRoute, ROUTES } from "./route-list.ts";
 import { splitSpacePath } from "./space-path.ts";
 import { LatestProgress, NDJSON, NDJSON_HEADERS, progressLines, streamLines } from "./streaming.ts";
@@ -221,7 +222,7 @@ async function prepare(
     readBody(request, route.body, signal, countBytes, sender, part && { ...part, reply: handled }));
   if (body instanceof Reply) return body;
   // Status, health and metrics read nothing that is unsynced, and must answer while the disk hangs.
-  if (route.right !== "observe") await sources.synced();
+  if (route.right !== "observe") await sources.awaitSync();
   // An upload can take longer than its credential lasts.
   await access.confirm();
   if (name !== undefined) replica?.enter(operation, name);
@@ -264,11 +265,12 @@ async function loadDocument(
   { route, request, caller, signal }: { route: Route; request: HttpRequest; caller: Caller; signal: AbortSignal },
 ): Promise<void> {
   const operation = OPERATION_OF.get(route)!;
-  if (operation.writes) await replica.earlierDeletions([name]);
-  if (replica.load === undefined || operation.scope !== "name" || operation.skipsLoad) return;
+  const { deletions, loader } = replica.features;
+  if (operation.writes) await deletions.earlier([name]);
+  if (loader === undefined || operation.scope !== "name" || operation.skipsLoad) return;
   replica.enter(operation, name);
-  if (!route.skipsLoad?.(request.search, caller, request.header("content-type") ?? ""))
-    await replica.load(name, signal, operation.edits);
+  if (route.skipsLoad?.(request.search, caller, request.header("content-type") ?? "")) return;
+  await (operation.edits ? loader.loadToEdit(name, signal) : loader.load(name, signal));
 }
 
 function admit(

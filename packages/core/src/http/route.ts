@@ -4,40 +4,12 @@
  */
 import { z } from "zod";
 import type { AskingRequest } from "../api/auth.ts";
-import type { RevokeOptions } from "../api/revoke.ts";
-import type { Revoker } from "../auth/revoker.ts";
-import type { HandOvers } from "../backup/hand-over.ts";
-import type { LogLine } from "../base/monitoring/log.ts";
-import type { Operation } from "../scopes/operations.ts";
-import type { ServedNames } from "../scopes/served-names.ts";
-import type { DocumentCopier } from "../documents/copy.ts";
-import type { ChangeFeed } from "../documents/feed/change-feed.ts";
-import type { WaitingDevices } from "../documents/feed/waiting-devices.ts";
-import type { CollectionParts } from "../features/collections/parts.ts";
-import type { SharedPulls } from "../features/collections/pull/pull.ts";
-import type { CursorCipher } from "./prefix-cursors.ts";
-import type { PeerConflicts } from "../features/conflicts/peer-conflicts.ts";
-import type { PeerContent } from "../features/content/peer-content.ts";
-import type { DocumentState, ImportStateOptions } from "../api/transfer.ts";
-import type { MemberAdmin } from "../members/member-admin.ts";
-import type { Peer } from "../api/peer.ts";
-import type { LagDemand } from "../engine/lag-meter.ts";
-import type { PeerOptions } from "../api/options.ts";
-import type { Queries } from "../features/query/queries.ts";
-import type { ListParts } from "../features/records/list-records.ts";
-import type { WriteParts } from "../features/records/write-records.ts";
-import type { Show } from "../documents/document-detail.ts";
-import type { PeerHistory } from "../features/history/peer-history.ts";
-import type { PeerVersions } from "../features/versions/peer-versions.ts";
-import type { Usage } from "../features/usage/top-report.ts";
-import type { PeerFiles } from "../features/files/peer-files.ts";
 import type { Reply } from "./reply.ts";
 import type { Right } from "./rights.ts";
-import type { Acting } from "../documents/actor.ts";
 import { operator } from "../documents/actor.ts";
 import { includes } from "./rights.ts";
 import type { UserActor } from "@yarrow/replica";
-import type { RenameOptions } from "../features/lineage/rename.ts";
+import type { HostSources, Sources } from "./sources.ts";
 
 /** What a right applies to. */
 export interface Scope {
@@ -67,76 +39,6 @@ export interface Caller {
 export function actorOf({ user, right }: Caller, principal: string): UserActor {
   if (!includes(right, "manage")) return { user: user ?? principal, access: "write" };
   return user === undefined ? operator(principal) : { user, access: "manage" };
-}
-
-/** The parts that a host of several spaces can provide as well as a single peer. */
-export interface HostSources {
-  readonly peer: Peer;
-  readonly revoke: (options: RevokeOptions, revoker: Revoker) => Promise<string>;
-  readonly metrics: PeerOptions["metrics"];
-  readonly log: (line: LogLine) => void;
-  /** The replicas that the request covers: one, or all of a host. Errors: YARROW_SPACE_UNAVAILABLE. */
-  readonly replicas: () => readonly Pick<Sources, "peer" | "names">[];
-  /** The recent activity and the limits of those among them that are running. */
-  readonly usages: () => readonly Usage[];
-  /** Resolves when the store can be read without blocking on a disk sync. */
-  readonly synced: () => Promise<void>;
-  /** Whether a disk sync has been running for so long that callers should use another peer. */
-  readonly isStalled: () => boolean;
-  /** Why an ephemeral peer serves only operators: it lacks documents and revocations, or is leaving. */
-  readonly refusesUsers: () => string | undefined;
-  /** Call it before the replication lag is read. Never rejects. */
-  readonly measureLag: (demand: LagDemand) => Promise<void>;
-  /** Pings every open link. */
-  readonly probeLinks: () => void;
-  /** Returns a URL that opens the console, or undefined if the peer is not listening on an admin address. */
-  readonly consoleUrl: (author?: string) => string | undefined;
-  /** Shuts the peer down. Undefined for a space, which stops with its process. */
-  readonly stop: (() => void) | undefined;
-}
-
-/**
- * The parts of a peer with one replica that handlers use. A request loads its document before the handler runs, so
- * handlers call the features directly. The methods of `peer` would ask the `load` hook again.
- */
-export interface Sources extends HostSources {
-  readonly names: ServedNames;
-  /** How a device is told of this user and cluster; see `identity.ts` of the client's wire formats. */
-  readonly identityOf: (user: string | undefined) => string;
-  readonly activity: Usage["activity"];
-  /** Resolves to a consistency token. */
-  readonly mergeUpdate: (name: string, update: Uint8Array, options: Acting) => Promise<string>;
-  readonly importState: (
-    name: string,
-    state: DocumentState,
-    options: Acting<ImportStateOptions>,
-  ) => ReturnType<Peer["importState"]>;
-  readonly deleteDocument: (name: string, by: UserActor, expects: string | undefined) => Promise<boolean>;
-  readonly copier: DocumentCopier;
-  readonly rename: (from: string, to: string, options: RenameOptions) => ReturnType<Peer["rename"]>;
-  readonly content: PeerContent;
-  readonly show: Show;
-  readonly history: PeerHistory;
-  readonly versions: PeerVersions;
-  readonly files: () => Promise<PeerFiles>;
-  readonly restoreVersion: PeerConflicts["restoreVersion"];
-  readonly conflicts: PeerConflicts;
-  readonly feed: ChangeFeed;
-  readonly devices: WaitingDevices;
-  readonly cursors: CursorCipher;
-  readonly collections: CollectionParts & SharedPulls;
-  readonly records: ListParts & WriteParts;
-  readonly queries: Queries;
-  readonly handOvers: HandOvers;
-  readonly members: MemberAdmin;
-  /** Makes the checks that precede an operation; see `PeerContext.enter`. */
-  readonly enter: (operation: Operation, name: string) => void;
-  /** Errors: YARROW_PEER_BUSY if the operation needs documents that the initial sync has yet to bring. */
-  readonly assertSynced: (operation: Operation) => void;
-  /** Waits for the `load` hook, if the peer has one and the name was never written. Errors: YARROW_LOAD_FAILED. */
-  readonly load: ((name: string, signal: AbortSignal, edits?: boolean) => Promise<void>) | undefined;
-  /** Resolves when the deletions of these names that are under way are committed. Undefined if there are none. */
-  readonly earlierDeletions: (names: readonly string[]) => Promise<unknown> | undefined;
 }
 
 /** The argument of a route handler. */

@@ -31,7 +31,7 @@ export async function compactPeer({ parts: { store }, services }: PeerContext): 
     passes.push(await compact());
     obstacle = (await store.shrink()) ?? (passes[1]!.lackedSpace ? "no room" : undefined);
   }
-  const indexFailure = await services.queries.shrink();
+  const indexFailure = await services.features.queries.shrink();
   const warnings = [
     ...(obstacle === undefined ? [] : [`The database in ${store.folder} keeps free space: ${OBSTACLES[obstacle]}`]),
     ...(indexFailure === undefined ? [] : [`${index} keeps free space: ${indexFailure}`]),

@@ -28,9 +28,8 @@ export interface PeerContext {
    * names a document. Errors: YARROW_PEER_CLOSED, YARROW_SPACE_MISMATCH, YARROW_NAME_INVALID.
    */
   enter(operation: Operation, name?: unknown, target?: unknown): void;
-  assertOpen(): void;
-  /** After this, a read does not block on a disk sync. Errors: YARROW_PEER_CLOSED. */
-  synced(): Promise<void>;
+  /** Unlike `Kernel.assertOpen`, this already throws while an ephemeral peer hands over. Errors: YARROW_PEER_CLOSED. */
+  assertAcceptsCalls(): void;
   /** See `PeerBackend` for these three. */
   drain(): Promise<void> | undefined;
   handOver(): Promise<Error | undefined>;

@@ -50,7 +50,7 @@ export class Departure {
     this.#timer = setTimeout(() => this.#expire(), timeoutMs);
     this.#archive = parts.options.archive?.restoreIfEmpty && !parts.replica.knowsPeers ? parts.archive : undefined;
     services.loop.submit({ type: "leave", endsWrites: false });
-    services.features.queue.leave();
+    services.kernel.queue.leave();
     services.sessions.turnAway();
     // The last pass reports the failure.
     this.#firstPass = this.#pass("first").catch(() => undefined);
@@ -75,9 +75,9 @@ export class Departure {
   }
 
   async #endSessions(): Promise<void> {
-    const { bridge, consumers, loop, sessions } = this.#running.services;
+    const { bridge, features, loop, sessions } = this.#running.services;
     bridge.close();
-    await consumers.close();
+    await features.consumers.close();
     await loop.committed();
     await sessions.closeAll();
   }
@@ -90,22 +90,22 @@ export class Departure {
   }
 
   async #finish(): Promise<void> {
-    const { features } = this.#running.services;
+    const { kernel, features } = this.#running.services;
     const { signal } = this.#deadline;
     await this.#firstPass;
     for (;;) {
       await this.#endWrites(false);
-      await this.#within(BACKGROUND_SHARE, features.queue.finish());
-      await features.queue.finish("lineage");
-      await features.queue.finish("files");
-      await features.flush();
+      await this.#within(BACKGROUND_SHARE, kernel.queue.finish());
+      await kernel.queue.finish("lineage");
+      await kernel.queue.finish("files");
+      await features.authors.flush();
       await this.#endWrites(true);
-      await features.uploads.interrupt();
+      await features.files.unfinished.interrupt();
       // While writes are ended, no upload can add a piece, and none can be removed.
-      const hasPieces = features.uploads.hasPieces;
+      const hasPieces = features.files.unfinished.hasPieces;
       await this.#pass("last");
-      await features.queue.finish("lineage");
-      if (features.queue.unsaved === undefined && !hasPieces) return;
+      await kernel.queue.finish("lineage");
+      if (kernel.queue.unsaved === undefined && !hasPieces) return;
       await sleep(POLL_MS, undefined, { signal });
     }
   }
@@ -147,7 +147,7 @@ export class Departure {
     const archiving = this.#archive?.unconfirmed();
     if (archiving !== undefined) return `the archive is still ${archiving}`;
     const { links, background = [] } = peer.status();
-    const { unsaved } = services.features.queue;
+    const { unsaved } = services.kernel.queue;
     if (!this.#isAskingWriters) return unsaved ?? `background work is unfinished (${background.join("; ")})`;
     const { peers, written } = parts.replica.handOverObstacles();
     const linked = peers.map(({ peerId, obstacle }) => `peer ${services.peerNames.label(peerId)} ${obstacle}`);

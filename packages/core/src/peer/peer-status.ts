@@ -41,7 +41,7 @@ function describe(running: PeerContext, status: ReplicaStatus): PeerStatus {
     publicKey: formatKey(parts.credentials.publicKey),
     role: status.role,
     rememberedRole: status.rememberedRole,
-    demotion: services.demotion.status,
+    demotion: services.features.roles.demotion.status,
     writers: writersOf(running, status),
     upstream: status.upstream,
     state: stateOf(running, status),
@@ -67,7 +67,7 @@ function describe(running: PeerContext, status: ReplicaStatus): PeerStatus {
       totalBytes: services.diskSpace.current?.totalBytes,
     },
     copies: status.copies,
-    query: services.queries.status,
+    query: services.features.queries.status,
     lag: status.lag,
     paused: status.paused,
     apart: status.apart,
@@ -77,10 +77,10 @@ function describe(running: PeerContext, status: ReplicaStatus): PeerStatus {
     duplicateIdentity: status.duplicateIdentity,
     merged: status.merged,
     rolledBack: status.rolledBack,
-    repairs: services.repairs.count,
-    backup: services.backups.status,
+    repairs: services.features.damage.repairs.count,
+    backup: services.features.backups.status,
     archive: parts.archive?.status,
-    consumers: services.consumers.status,
+    consumers: services.features.consumers.status,
     background: running.isOver ? [] : store.syncs.peek(() => parts.scheduler.pending(false)),
     problems: [...services.problems.all, ...options.problems()],
     members: services.members.status,
@@ -100,7 +100,7 @@ function stateOf({ lifecycle, parts, services, arrival }: PeerContext, status: R
   if (lifecycle === "starting") return "starting";
   if (lifecycle !== "ready") return "closing";
   if (parts.replica.notYet() !== undefined || status.catchingUp !== undefined) return "joining";
-  if (arrival.awaitsConsumers || services.queries.isAwaited) return "joining";
+  if (arrival.awaitsConsumers || services.features.queries.isAwaited) return "joining";
   return parts.store.full ? "read-only" : "ready";
 }
 

@@ -9,7 +9,6 @@
 import { YarrowError } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
 import type { Compacted } from "@yarrow/replica";
-import type { HandOvers } from "../backup/hand-over.ts";
 import { describeStop } from "../engine/fact-log.ts";
 import { LAST_COMPACTION_MS } from "../base/limits.ts";
 import type { InternalPeer } from "../api/internal.ts";
@@ -36,7 +35,8 @@ export class RunningPeer implements PeerContext {
   readonly frontend: Frontend;
   readonly arrival: Arrival = new Arrival(this);
   readonly syncWait: SyncWait = new SyncWait(this);
-  readonly #handOvers: HandOvers;
+  /** See `Kernel.closing`. */
+  readonly #releasing = new AbortController();
   readonly #watches: (() => void)[];
   #lifecycle: Lifecycle = "starting";
   #failure: Error | undefined;
@@ -52,14 +52,18 @@ export class RunningPeer implements PeerContext {
     this.#ephemeral = parts.options.ephemeral;
     this.services = new PeerServices(parts, {
       peer: () => this.peer,
-      assertOpen: () => (this.#lifecycle === "leaving" ? undefined : this.assertOpen()),
+      assertOpen: () => (this.#lifecycle === "leaving" ? undefined : this.assertAcceptsCalls()),
+      enter: (operation, name) => this.enter(operation, name),
+      closing: this.#releasing.signal,
       fail: (error) => void (this.#failing ??= this.#fail(error)),
     });
     this.peer = createPeerMethods(this);
-    const { loop, consumers, awaitsState } = this.services;
-    registerPeer(this.peer, parts.options.name, { ...parts, loop, consumers, awaitsState }, () => this.assertOpen());
+    const { loop, awaitsState } = this.services;
+    const { consumers } = this.services.features;
+    registerPeer(this.peer, parts.options.name, { ...parts, loop, consumers, awaitsState }, () =>
+      this.assertAcceptsCalls(),
+    );
     const backend = createBackend(this);
-    this.#handOvers = backend.sources.handOvers;
     this.frontend = parts.hosting?.createFrontend(backend) ?? new ProcessFrontend(parts, backend, this.peer);
     this.#watches = this.services.watch();
   }
@@ -74,17 +78,21 @@ export class RunningPeer implements PeerContext {
 
   /** Starts serving. Errors: YARROW_LISTEN_FAILED. Called once, by `createPeer`. */
   async start(): Promise<void> {
-    const { bridge, backups, problems, queries, features, consumers, loop } = this.services;
+    const { bridge, problems, kernel, features, loop } = this.services;
     bridge.start();
     await this.#clearHandOvers();
-    await features.loadUploads();
+    await features.files.loadUploads();
     await this.frontend.openToOperators();
-    backups.start();
-    this.services.fileWatch.start();
-    this.parts.archive?.start(problems);
-    queries.start();
-    features.start();
-    await consumers.start();
+    features.backups.start();
+    features.damage.fileCheck.start();
+    features.archive?.start(problems);
+    features.queries.start();
+    features.revocations.start();
+    features.erasures.start();
+    features.authors.start();
+    kernel.queue.start();
+    features.files.start();
+    await features.consumers.start();
     await features.rows?.followRole();
     this.#lifecycle = "ready";
     if (this.#failure === undefined) this.#watches.push(this.services.reportHealth());
@@ -95,7 +103,7 @@ export class RunningPeer implements PeerContext {
 
   /** Removes backups that were prepared for download and never fetched. */
   async #clearHandOvers(): Promise<void> {
-    await this.#handOvers.clear().catch((error: unknown) => {
+    await this.services.features.handOvers.clear().catch((error: unknown) => {
       const message = "cannot remove backups that were prepared for download";
       this.parts.options.log({ level: "warn", message, fields: { detail: String(error) } });
     });
@@ -103,20 +111,15 @@ export class RunningPeer implements PeerContext {
 
   enter({ scope, hasTarget, isBestEffort }: Operation, name?: unknown, target?: unknown): void {
     const { names } = this.services;
-    if (!isBestEffort) this.assertOpen();
+    if (!isBestEffort) this.assertAcceptsCalls();
     if (scope !== "name") return;
     names.check(name as string);
     if (hasTarget) names.checkTarget(target as string);
     if (!isBestEffort) checkName(name as string);
   }
 
-  assertOpen(): void {
+  assertAcceptsCalls(): void {
     if (this.lifecycle === "leaving" || this.lifecycle === "closing" || this.isOver) throw closedError();
-  }
-
-  async synced(): Promise<void> {
-    await this.parts.store.syncs.synced();
-    if (this.isOver) throw closedError(this.#failure);
   }
 
   drain(): Promise<void> | undefined {
@@ -163,7 +166,7 @@ export class RunningPeer implements PeerContext {
   }
 
   async #shutDown(by: PeerEvents["closed"]): Promise<void> {
-    const { bridge, consumers, loop, sessions, features, links, idle, listeners } = this.services;
+    const { bridge, loop, sessions, features, links, idle, listeners } = this.services;
     const draining = this.#departure === undefined ? this.services.drain() : undefined;
     if (draining !== undefined) await draining;
     const answering = this.parts.hosting ? undefined : this.parts.listener.finishRequests();
@@ -172,14 +175,14 @@ export class RunningPeer implements PeerContext {
     this.#lifecycle = "closing";
     this.frontend.stopAccepting();
     bridge.close();
-    await consumers.close();
+    await features.consumers.close();
     // Commit and acknowledge pending edits, then close the client sessions. Links close last, so that other peers
     // receive the clients' final edits and awareness removals.
     await loop.committed();
     await sessions.closeAll();
     loop.submit({ type: "closing", isNamed: this.parts.options.name !== checkPeerName(undefined) });
     await loop.committed();
-    await features.flush();
+    await features.authors.flush();
     this.#warnOfUnsentWrites();
     await links.closeAll();
     await loop.committed();
@@ -229,9 +232,8 @@ export class RunningPeer implements PeerContext {
 
   /** Releases every resource except the store. */
   async #release(reason: Error): Promise<void> {
-    const { features, loop, sessions, problems, idle, handles, requests, feed, pool, consumers, backups, queries } =
-      this.services;
-    const closingFeatures = features.close(reason);
+    const { features, loop, sessions, problems, idle, handles, requests, feed, pool } = this.services;
+    const closingWork = this.#closeBackgroundWork(reason);
     loop.stop();
     sessions.stop();
     for (const stop of this.#watches) stop();
@@ -242,16 +244,30 @@ export class RunningPeer implements PeerContext {
     feed.close(reason);
     await Promise.all([
       pool.close(),
-      consumers.close(),
-      closingFeatures,
-      backups.close(reason),
+      features.consumers.close(),
+      closingWork,
+      features.backups.close(reason),
       // The next start removes any files that are left.
-      this.services.transfers.stop("it is stopping").catch(() => undefined),
-      this.services.fileWatch.close(),
-      this.parts.archive?.close(),
-      queries.close(reason),
+      features.transfers.stop("it is stopping").catch(() => undefined),
+      features.damage.fileCheck.close(),
+      features.archive?.close(),
+      features.queries.close(reason),
       this.frontend.close().then(() => this.#clearHandOvers()),
     ]);
+  }
+
+  async #closeBackgroundWork(reason: Error): Promise<void> {
+    const { kernel, features } = this.services;
+    this.#releasing.abort(reason);
+    features.authors.stop();
+    features.loader?.close(reason);
+    await Promise.all([
+      features.revocations.close(),
+      kernel.tasks.close(),
+      features.erasures.close(),
+      kernel.queue.close(),
+    ]);
+    await features.files.close();
   }
 }
 

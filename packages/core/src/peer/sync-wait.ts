@@ -116,7 +116,7 @@ export class SyncWait {
     this.#written.clear();
     for (const call of calls) {
       try {
-        this.#running.assertOpen();
+        this.#running.assertAcceptsCalls();
         call.signal?.throwIfAborted();
         if (isOver) call.run();
         else this.#keep(call);

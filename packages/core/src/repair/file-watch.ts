@@ -11,11 +11,9 @@ import { StoreCorruptError } from "@yarrow/replica";
 import { backupSlots, runInBackupThread } from "../backup/run-backup.ts";
 import type { Delays } from "../base/time/delays.ts";
 import { messageOf } from "../base/errors/error-message.ts";
-import type { LogLine } from "../base/monitoring/log.ts";
 import { replaceFile } from "../base/files/private-file.ts";
-import type { Problems } from "../base/monitoring/problems.ts";
+import type { Kernel } from "../documents/kernel.ts";
 import { mayRepairItself, requestRepair } from "../store/damage/damage-mark.ts";
-import type { SqliteStore } from "../store/sqlite-store.ts";
 import type { FileCheckJob, FileCheckResult } from "./file-check.ts";
 
 const PROGRESS_FILE = "last-check";
@@ -25,14 +23,10 @@ const CHECK_INTERVAL_MS = 30 * DAY_MS;
 /** A part that has waited this many pauses for an idle one runs anyway. Higher: a busy peer is checked more slowly. */
 const BUSY_PAUSES_MAX = 60;
 
-export interface FileWatchParts {
+export interface FileWatchParts extends Pick<Kernel, "store" | "problems" | "log" | "fail"> {
   readonly options: { readonly delays: Delays };
-  readonly store: SqliteStore;
-  readonly problems: Problems;
-  readonly log: (line: LogLine) => void;
   /** Only a space has a path. */
   readonly hosting?: { readonly path: string } | undefined;
-  readonly fail: (error: unknown) => void;
 }
 
 interface Progress {

@@ -4,10 +4,9 @@
  */
 import fs from "node:fs";
 import { documentKey, StoreCorruptError } from "@yarrow/replica";
-import type { Fact, Replica, ReplicaStatus } from "@yarrow/replica";
+import type { Fact, ReplicaStatus } from "@yarrow/replica";
 import { messageOf } from "../base/errors/error-message.ts";
-import type { LogLine } from "../base/monitoring/log.ts";
-import type { Problems } from "../base/monitoring/problems.ts";
+import type { Kernel } from "../documents/kernel.ts";
 import { mayRepairItself, onDamage, recordNeighbour } from "../store/damage/damage-mark.ts";
 import { findRetained, removeRetained } from "../store/damage/old-files.ts";
 import { readRepairRecord, writeRepairRecord } from "./repair-record.ts";
@@ -21,14 +20,7 @@ const REVIEW_MS = 60 * 60_000;
 /** While its links stay the same, a peer that has only followers looks this often for one that has been promoted. */
 const NEIGHBOUR_SEARCH_MS = 1_000;
 
-export interface RepairWatchParts {
-  readonly store: { readonly folder: string; readonly isAccessControlled: boolean };
-  readonly replica: Pick<Replica, "status" | "config">;
-  readonly log: (line: LogLine) => void;
-  readonly clock: () => number;
-  readonly problems: Problems;
-  readonly fail: (error: unknown) => void;
-}
+export type RepairWatchParts = Pick<Kernel, "store" | "replica" | "log" | "clock" | "problems" | "fail">;
 
 export class RepairWatch {
   readonly #parts: RepairWatchParts;

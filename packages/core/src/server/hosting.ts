@@ -8,7 +8,7 @@ import type { Problem } from "../base/monitoring/problems.ts";
 import type { Awaited } from "../base/concurrency/wait-until-ready.ts";
 import type { ServedNames } from "../scopes/served-names.ts";
 import type { Erasures } from "../documents/erasures.ts";
-import type { Sources } from "../http/route.ts";
+import type { Sources } from "../http/sources.ts";
 import type { Authentication } from "../sessions/authentication.ts";
 import type { SessionSockets } from "../sessions/session-sockets.ts";
 import type { Backend } from "./backend.ts";

@@ -219,7 +219,7 @@ export class Host {
     if (spanned.length === 0 || directory.root !== undefined) backends.push(directory.find(text));
     const bySetting = (this.#parts.options.config.keepDeleted ?? 0) > 0;
     return backends.map((backend) =>
-      backend === undefined ? bySetting : backend.sources.collections.store.readKeepDeleted() === "now",
+      backend === undefined ? bySetting : backend.sources.kernel.store.readKeepDeleted() === "now",
     );
   }
 
@@ -291,7 +291,7 @@ export class Host {
     this.#forwardEvents(backend.peer);
     // Grants from before this start did not know of a setting that only the space's folder has.
     const hasInherited = this.#parts.options.config.keepDeleted === undefined;
-    if (hasInherited && backend.sources.collections.store.readKeepDeleted() === "now") void this.recheck();
+    if (hasInherited && backend.sources.kernel.store.readKeepDeleted() === "now") void this.recheck();
     backend.peer.on("fact", (fact) => {
       const { root } = this.directory;
       if (this.#parts.options.ephemeral) this.#siblings.observe(backend, fact);

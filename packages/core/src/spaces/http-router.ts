@@ -8,14 +8,15 @@ import { spaceOf } from "../scopes/space-name.ts";
 import type { BridgeUpgrade } from "../http/control-server.ts";
 import { errorBody } from "../http/error-reply.ts";
 import type { SourceRouter } from "../http/respond.ts";
-import type { HostSources, Scope, Sources } from "../http/route.ts";
+import type { Scope } from "../http/route.ts";
+import type { HostSources, Sources } from "../http/sources.ts";
 import type { Audience, Directory } from "./directory.ts";
 import { listAcrossSpaces } from "./list-documents.ts";
 import { revokeInSpaces } from "./revoke.ts";
 
 export interface HttpRouterParts {
   readonly directory: Directory;
-  readonly process: Omit<HostSources, "revoke" | "replicas" | "usages" | "synced" | "isStalled" | "refusesUsers">;
+  readonly process: Omit<HostSources, "revoke" | "replicas" | "usages" | "awaitSync" | "isStalled" | "refusesUsers">;
   readonly started: SourceRouter["started"];
   readonly audience: Audience;
   /** Set if the endpoint serves only this space. */
@@ -32,7 +33,7 @@ export function createHttpRouter({ directory, process, started, audience, within
     revoke: (options, revoker) => revokeInSpaces(directory, audience, options, revoker),
     replicas: () => directory.choices.map((space) => directory.ofSpace(space, audience).sources),
     usages: () => directory.running(audience).flatMap(({ sources }) => sources.usages()),
-    synced: () => allSynced(directory, audience),
+    awaitSync: () => allSynced(directory, audience),
     isStalled: () => directory.running(audience).some(({ sources }) => sources.isStalled()),
     refusesUsers: () => refusals().find(Boolean),
   };
@@ -41,7 +42,7 @@ export function createHttpRouter({ directory, process, started, audience, within
     // The host finds the replicas of a revocation's token, and says what is wrong with a malformed one.
     const isHostToken = operation.scope === "token" && name === undefined;
     if (operation.scope === "process" || isHostToken)
-      return { ...host, synced: async () => undefined, isStalled: () => false, refusesUsers: refusalOfAll };
+      return { ...host, awaitSync: async () => undefined, isStalled: () => false, refusesUsers: refusalOfAll };
     if (operation.combine !== undefined) return host;
     if (operation !== OPERATIONS.documents || spaceOf(prefix) !== undefined) return undefined;
     // The host's own method lists for an operator, whose errors name other spaces.
@@ -96,5 +97,5 @@ function onlySpace(within: string | undefined, named: readonly string[]): string
 }
 
 async function allSynced(directory: Directory, audience: Audience): Promise<void> {
-  await Promise.all(directory.running(audience).map(({ sources }) => sources.synced()));
+  await Promise.all(directory.running(audience).map(({ sources }) => sources.awaitSync()));
 }

@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { AdminAddress } from "../../src/http/admin-address.ts";
 import { Problems } from "../../src/base/monitoring/problems.ts";
-import type { Sources } from "../../src/http/route.ts";
+import type { Sources } from "../../src/http/sources.ts";
 import { watchDiskSpace } from "../../src/store/disk-space/disk-space-watch.ts";
 import type { LogLine } from "../../src/base/monitoring/log.ts";
 import { startPeer, until } from "../peers.ts";

@@ -9,7 +9,7 @@ import { StoreFailedError } from "@yarrow/replica";
 import * as Y from "yjs";
 import { limitCacheEntries } from "../../src/base/caches/cache-accounts.ts";
 import { createPeer } from "../../src/peer/create-peer.ts";
-import { Features } from "../../src/peer/features.ts";
+import { RunningPeer } from "../../src/peer/peer.ts";
 import { SqliteStore } from "../../src/store/sqlite-store.ts";
 import { rulesOf } from "./rules.ts";
 import { SkippedSearches } from "./skipped-searches.ts";
@@ -67,7 +67,7 @@ export class Sites {
   readonly #cluster = randomUUID();
   readonly #options;
   readonly #onStart;
-  readonly #features = new Set<Features>();
+  readonly #running = new Set<RunningPeer["services"]>();
   readonly #restore;
 
   constructor({ hasSpaces, hasArchive, options, onStart }) {
@@ -185,18 +185,18 @@ export class Sites {
   async settle({ isFinal = false } = {}) {
     const state = () => this.all.map(({ peer }) => peer.status().root).join();
     const isQuiet = () =>
-      this.areEqual() && [...this.#features].every(({ queue }) => (isFinal ? queue.isIdle : !queue.isBusy));
+      this.areEqual() && [...this.#running].every(({ kernel: { queue } }) => (isFinal ? queue.isIdle : !queue.isBusy));
     await waitUntil("the peers are equal and idle", async () => {
       if (this.all.some((site) => site.isStopped)) return true;
       if (!isQuiet()) return false;
       const before = state();
-      await Promise.all([...this.#features].map((features) => features.flush()));
+      await Promise.all([...this.#running].map(({ features }) => features.authors.flush()));
       return isQuiet() && state() === before;
     });
   }
 
   isScrubbing() {
-    return [...this.#features].some(({ erasures }) => erasures.isScrubbing);
+    return [...this.#running].some(({ features }) => features.erasures.isScrubbing);
   }
 
   async heal() {
@@ -254,8 +254,8 @@ export class Sites {
   /** A stop is a disk that fails from one commit on: the peer drops its connections at once, and writes nothing more. */
   #intercept() {
     const transaction = Reflect.get(SqliteStore.prototype, "transaction");
-    const [start, close] = ["start", "close"].map((method) => Reflect.get(Features.prototype, method));
-    const [sites, running] = [this.all, this.#features];
+    const start = Reflect.get(RunningPeer.prototype, "start");
+    const [sites, running] = [this.all, this.#running];
     const { skippedSearches } = this;
     const endSearches = skippedSearches.intercept();
     let depth = 0;
@@ -277,18 +277,15 @@ export class Sites {
       if (site !== undefined && --site.commitsLeft === 0 && !site.announces) stop();
       return result;
     };
-    Features.prototype.start = function () {
-      running.add(this);
-      start.call(this);
-    };
-    Features.prototype.close = function (reason) {
-      running.delete(this);
-      return close.call(this, reason);
+    RunningPeer.prototype.start = function () {
+      running.add(this.services);
+      this.services.kernel.closing.addEventListener("abort", () => running.delete(this.services));
+      return start.call(this);
     };
     return () => {
       endSearches();
       Object.assign(SqliteStore.prototype, { transaction });
-      Object.assign(Features.prototype, { start, close });
+      Object.assign(RunningPeer.prototype, { start });
     };
   }
 }

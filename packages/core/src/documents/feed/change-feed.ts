@@ -46,7 +46,7 @@ export class ChangeFeed {
   readonly #names: ServedNames;
   readonly #pages: LogPages;
   /** Resolves when the store can be read without blocking on a disk sync. */
-  readonly synced: () => Promise<void>;
+  readonly awaitSync: () => Promise<void>;
   readonly #waiting = new PrefixSets<FeedReader>();
   readonly #wakers = new Map<FeedReader, () => void>();
   /** No waiting reader has a row up to here. */
@@ -55,14 +55,14 @@ export class ChangeFeed {
 
   constructor(
     store: FeedStore,
-    synced: () => Promise<void> = () => Promise.resolve(),
+    awaitSync: () => Promise<void> = () => Promise.resolve(),
     names: ServedNames = new ServedNames(),
     caches: SpaceCaches = new SpaceCaches(),
   ) {
     this.#store = store;
     this.#names = names;
     this.#pages = new LogPages(store, caches);
-    this.synced = synced;
+    this.awaitSync = awaitSync;
   }
 
   /** The position after the last row of the log. */
@@ -110,7 +110,7 @@ export class ChangeFeed {
   /** Yields the reader's changes until it has reached the end of the log. */
   async *catchUp(reader: FeedReader, updates: boolean, signal?: AbortSignal): AsyncGenerator<LoggedChange, void> {
     for (;;) {
-      await this.synced();
+      await this.awaitSync();
       signal?.throwIfAborted();
       const { rows, end, isLast } = this.nextPage(reader);
       const page = rows.map((row) => ({ row, segments: updates ? this.#segmentsOf(row) : [] }));

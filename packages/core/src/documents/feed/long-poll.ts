@@ -58,7 +58,7 @@ export class LongPoll {
   /** Whether the reader has a row. It is moved past the pages that have none. */
   async hasChange(feed: ChangeFeed, reader: FeedReader): Promise<boolean> {
     do {
-      await feed.synced();
+      await feed.awaitSync();
       const { rows, end, isLast } = feed.nextPage(reader);
       if (rows.length > 0) return true;
       reader.after = end;

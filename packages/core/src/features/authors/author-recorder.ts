@@ -13,13 +13,12 @@
 import type { ArrivalSequence, Fact } from "@yarrow/replica";
 import { nextTurn } from "../../base/time/background.ts";
 import { performance } from "../../base/time/performance.ts";
-import type { Problems } from "../../base/monitoring/problems.ts";
 import { RateLimiter } from "../../base/concurrency/rate-limiter.ts";
-import type { Deadline, Scheduler } from "../../base/time/scheduler.ts";
+import type { Deadline } from "../../base/time/scheduler.ts";
 import { eraOf } from "../../companions/names.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
-import type { HandleHost } from "../../documents/document-handle.ts";
+import type { Kernel } from "../../documents/kernel.ts";
 import { addAttributionsOf, ledgerName } from "./attributions.ts";
 import type { Attribution } from "./attributions.ts";
 import { missingIn } from "./authorship.ts";
@@ -45,14 +44,12 @@ const LEDGERS_AT_ONCE = 128;
 /** How long lost attributions are shown as a problem. */
 const PROBLEM_MS = 600_000;
 
-export interface RecorderParts extends LedgerHost, PrunerParts {
-  readonly scheduler: Scheduler;
+export interface RecorderParts
+  extends
+    Pick<Kernel, "scheduler" | "isFollower" | "handles" | "problems" | "replica" | "fail">,
+    LedgerHost,
+    PrunerParts {
   readonly isEnabled: boolean;
-  readonly isFollower: () => boolean;
-  readonly host: Pick<HandleHost, "refusal" | "requests">;
-  readonly problems: Problems;
-  readonly historyMs: number;
-  readonly onFailed: (error: unknown) => void;
 }
 
 /** The attributions for one era of one document. */
@@ -123,7 +120,7 @@ export class AuthorRecorder {
     while (this.#running !== undefined) await this.#running;
     this.#nextBatch.clear();
     this.#running = this.#record().catch((error: unknown) => {
-      if (!this.#isStopped) this.#parts.onFailed(error);
+      if (!this.#isStopped) this.#parts.fail(error);
     });
     await this.#running;
     this.#running = undefined;
@@ -173,7 +170,7 @@ export class AuthorRecorder {
   }
 
   #isRecording(): boolean {
-    return this.#parts.isEnabled && !this.#isStopped && this.#parts.host.refusal() === undefined;
+    return this.#parts.isEnabled && !this.#isStopped && this.#parts.handles.refusal() === undefined;
   }
 
   #noteRole(): void {
@@ -198,7 +195,7 @@ export class AuthorRecorder {
   #schedule(): void {
     if (!this.#isRecording() && !this.#isFollowing()) return;
     // The rows must be read before they leave a very short history window.
-    const delayMs = Math.min(RECORD_INTERVAL_MS, this.#parts.historyMs / 2);
+    const delayMs = Math.min(RECORD_INTERVAL_MS, this.#parts.replica.config.historyMs / 2);
     this.#nextBatch.within(delayMs);
     this.#idle.after(IDLE_MS);
   }
@@ -261,7 +258,7 @@ export class AuthorRecorder {
       if (pruned !== undefined) await pruned;
       if (--this.#pruningBatches === 0 && !this.#isStopped) this.#parts.store.authorsMark.write(this.#through);
     } catch (error) {
-      if (!this.#isStopped) this.#parts.onFailed(error);
+      if (!this.#isStopped) this.#parts.fail(error);
     }
   }
 
@@ -312,13 +309,13 @@ export class AuthorRecorder {
 
   /** A ledger that stays unwritable is reported and `skipped`, so that it holds up no other work. */
   async write({ name, incarnation, attributions }: Gathered): Promise<"done" | "postponed" | "skipped"> {
-    const { store, host, problems } = this.#parts;
+    const { store, handles, problems } = this.#parts;
     const isErased = (): boolean => eraOf(incarnationOf(store, name)) !== eraOf(incarnation);
     if (isErased()) return "done";
     const clocks = await this.#ledgers.append(ledgerName(name, incarnation), attributions);
     if (!this.#isStopped) this.#pruner.appended(name, clocks);
     if (clocks !== undefined) return "done";
-    if (this.#isStopped || store.full || host.refusal() !== undefined) return "postponed";
+    if (this.#isStopped || store.full || handles.refusal() !== undefined) return "postponed";
     if (isErased()) return "done";
     problems.report(
       "authors",

@@ -12,9 +12,10 @@ import { nextTurn } from "../../base/time/background.ts";
 import { COMPANION_PREFIX, parseCompanion } from "../../companions/names.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
-import type { Change, DueNames, Handler, NameQueue } from "../../engine/name-queue.ts";
+import type { Kernel } from "../../documents/kernel.ts";
+import type { Change, DueNames, Handler } from "../../engine/name-queue.ts";
 import type { Requests } from "../../engine/requests.ts";
-import type { RunTask, TaskRunner } from "../../engine/tasks.ts";
+import type { RunTask } from "../../engine/tasks.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import { ledgerName } from "./attributions.ts";
 import type { LedgerWriter } from "./ledger-writer.ts";
@@ -32,12 +33,7 @@ const THIRD_INCARNATION = 5;
 /** Companions that are listed in one turn of the event loop. */
 const ROWS_PER_READ = 1_000;
 
-export interface PrunerParts {
-  readonly store: SqliteStore;
-  readonly queue: NameQueue;
-  readonly tasks: TaskRunner;
-  readonly host: { readonly requests: Requests };
-}
+export type PrunerParts = Pick<Kernel, "store" | "queue" | "tasks" | "requests">;
 
 export class LedgerPruner implements Handler {
   readonly delayMs: number = PRUNE_DELAY_MS;
@@ -48,9 +44,9 @@ export class LedgerPruner implements Handler {
   readonly #run: RunTask<{ planPruning: (folder: string, name: string) => Pruning | undefined }>;
   readonly #due: DueNames;
 
-  constructor({ store, queue, tasks, host }: PrunerParts, ledgers: LedgerWriter, isRecording: () => boolean) {
+  constructor({ store, queue, tasks, requests }: PrunerParts, ledgers: LedgerWriter, isRecording: () => boolean) {
     this.#store = store;
-    this.#requests = host.requests;
+    this.#requests = requests;
     this.#ledgers = ledgers;
     this.#isRecording = isRecording;
     this.#run = tasks.of("versions");

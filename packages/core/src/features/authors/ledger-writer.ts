@@ -11,9 +11,9 @@ import * as Y from "yjs";
 import type { Cache } from "../../base/caches/cache.ts";
 import type { SpaceCaches } from "../../base/caches/space-caches.ts";
 import { appendEdit } from "../../documents/append-edit.ts";
+import type { Kernel } from "../../documents/kernel.ts";
 import { continuedId } from "../../documents/own-clients.ts";
 import { EMPTY_STATE } from "../../documents/writer.ts";
-import type { Writer } from "../../documents/writer.ts";
 import { LEDGER_ROOT, formatAttributions, joinAttributions } from "./attributions.ts";
 import type { Attribution } from "./attributions.ts";
 import type { Pruning } from "./plan-pruning.ts";
@@ -24,8 +24,7 @@ const OPEN_MS = 120_000;
 /** Attributions per ledger that are remembered in order to be replaced. */
 const OPEN_ATTRIBUTIONS_MAX = 64;
 
-export interface LedgerHost {
-  readonly writer: Writer;
+export interface LedgerHost extends Pick<Kernel, "writer"> {
   readonly stateVectorOf: (name: string) => Uint8Array;
 }
 

@@ -7,15 +7,13 @@ import { isLedger, ledgerRecord } from "../../companions/conflict-ledger.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import { KEPT_PREFIX, keptRecord, listAll, ownerKeyOf } from "../../companions/records.ts";
 import { isReservedName } from "@yarrow/replica";
-import type { Change, DueNames, Handler, NameQueue, Work } from "../../engine/name-queue.ts";
-import type { SqliteStore } from "../../store/sqlite-store.ts";
+import type { Kernel } from "../../documents/kernel.ts";
+import type { Change, DueNames, Handler, Work } from "../../engine/name-queue.ts";
 import type { Closing } from "./closings.ts";
 import { SEARCH_RETRY_MAX_MS } from "./limits.ts";
 import type { Listed } from "./list-conflicts.ts";
 
-export interface IndexParts {
-  readonly store: SqliteStore;
-  readonly queue: NameQueue;
+export interface IndexParts extends Pick<Kernel, "store" | "queue"> {
   readonly onConflict: (conflict: Conflict) => void;
 }
 

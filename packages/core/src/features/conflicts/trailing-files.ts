@@ -9,16 +9,13 @@ import { ledgerRecord } from "../../companions/conflict-ledger.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import { hashId, homeKeyOf, listHomes, listUploads, uploadPathOf } from "../../companions/stored-file.ts";
 import type { FilesCopy } from "../../documents/copy.ts";
-import type { Change, DueNames, Handler, NameQueue } from "../../engine/name-queue.ts";
+import type { Kernel } from "../../documents/kernel.ts";
+import type { Change, DueNames, Handler } from "../../engine/name-queue.ts";
 import type { RunTask } from "../../engine/tasks.ts";
 import type { LogMark } from "../../store/metadata/log-mark.ts";
-import type { SqliteStore } from "../../store/sqlite-store.ts";
 import type { TASKS } from "./conflict-tasks.ts";
 
-export interface TrailingFilesParts {
-  readonly store: SqliteStore;
-  readonly queue: NameQueue;
-  readonly isFollower: () => boolean;
+export interface TrailingFilesParts extends Pick<Kernel, "store" | "queue" | "isFollower"> {
   /** Some of the files of a deleted document. */
   readonly filesOf: (
     name: string,

@@ -1,40 +1,28 @@
 /** The registry of a peer's consumers, including its webhook. The delivery code is loaded when the first one starts. */
 import path from "node:path";
 import { YarrowError } from "@yarrow/protocol";
-import type { Replica } from "@yarrow/replica";
 import type { ConsumeHandler, ConsumeOptions, Consumer, ConsumerStatus } from "../../api/consumers.ts";
 import { atMost } from "../../base/concurrency/at-most.ts";
-import type { LogLine } from "../../base/monitoring/log.ts";
-import type { Problems } from "../../base/monitoring/problems.ts";
-import type { ServedNames } from "../../scopes/served-names.ts";
 import type { Authorities } from "../../base/network/trusted-authorities.ts";
-import type { Scheduler } from "../../base/time/scheduler.ts";
 import { encodeTokenText } from "../../documents/fresh-reads.ts";
-import type { AwarenessHost } from "../../documents/handle-awareness.ts";
-import type { SqliteStore } from "../../store/sqlite-store.ts";
+import type { Kernel } from "../../documents/kernel.ts";
 import { CONSUMER_DRAIN_MS } from "./consumer-limits.ts";
 import { checkConsume, STORE_GROUP, STORE_SETTINGS, WEBHOOK_GROUP } from "./consumer-options.ts";
 import type { WebhookSettings } from "./consumer-options.ts";
 import type { Dispatcher, DispatcherHost, DispatcherOptions } from "./dispatcher.ts";
 import { shortHash } from "./event.ts";
 
-export interface ConsumersParts extends Pick<DispatcherHost, "committed" | "isOnlyLoaded" | "deletionHandled"> {
-  readonly scheduler: Scheduler;
+export interface ConsumersParts
+  extends
+    Pick<Kernel, "committed" | "scheduler" | "log" | "store" | "names" | "replica" | "clock" | "handles" | "problems">,
+    Pick<DispatcherHost, "isOnlyLoaded" | "deletionHandled" | "conflicts"> {
   readonly options: {
     readonly folder: string;
     readonly peers: readonly string[];
     readonly ephemeral: object | undefined;
     readonly webhook: WebhookSettings | undefined;
     readonly authorities: Authorities;
-    readonly log: (line: LogLine) => void;
   };
-  readonly store: SqliteStore;
-  readonly names: ServedNames;
-  readonly replica: Replica;
-  readonly clock: () => number;
-  readonly awareness: AwarenessHost;
-  readonly problems: Problems;
-  readonly conflicts: DispatcherHost["conflicts"];
   /** Resolves when the deletions that have been called are committed. Undefined if they all are. */
   readonly pendingDeletions: () => Promise<unknown> | undefined;
 }
@@ -170,18 +158,11 @@ export class Consumers {
   }
 
   #host(): DispatcherHost {
-    const { store, names, awareness, replica, clock, options } = this.#parts;
+    const { store, handles, replica, clock, options } = this.#parts;
     return {
-      store,
-      names,
-      scheduler: this.#parts.scheduler,
-      committed: this.#parts.committed,
-      isOnlyLoaded: this.#parts.isOnlyLoaded,
-      deletionHandled: this.#parts.deletionHandled,
-      synced: () => store.syncs.synced(),
-      awareness,
-      log: options.log,
-      conflicts: this.#parts.conflicts,
+      ...this.#parts,
+      awaitSync: () => store.syncs.synced(),
+      awareness: handles,
       token: (name) => encodeTokenText(replica.stateToken(name, clock())),
       holdsUsers: () => replica.notYet() !== undefined,
       cluster: () => {

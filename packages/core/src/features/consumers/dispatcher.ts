@@ -12,18 +12,17 @@ import { setMaxListeners } from "node:events";
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import type { DocumentKey } from "@yarrow/protocol";
 import { checkName, lacksFirstEdit } from "@yarrow/replica";
-import type { DocumentRow, Phase, Store } from "@yarrow/replica";
+import type { DocumentRow, Phase } from "@yarrow/replica";
 import type { ConsumeHandler, ConsumerStatus, FlushOptions } from "../../api/consumers.ts";
 import { HookErrors, hookErrorMessage } from "../../base/monitoring/hook-errors.ts";
-import type { LogLine } from "../../base/monitoring/log.ts";
-import type { ServedNames } from "../../scopes/served-names.ts";
 import { unlessAborted } from "../../base/concurrency/unless-aborted.ts";
 import { FakeTime } from "../../base/time/fake-time.ts";
-import type { Deadline, Scheduler } from "../../base/time/scheduler.ts";
+import type { Deadline } from "../../base/time/scheduler.ts";
 import { sleep, withoutContext } from "../../base/time/background.ts";
 import { CONSUMER_DISCOVERY_MS } from "../../base/limits.ts";
 import { checkTimeout } from "../../documents/fresh-reads.ts";
 import type { AwarenessHost } from "../../documents/handle-awareness.ts";
+import type { Kernel } from "../../documents/kernel.ts";
 import { Backlog, stateOf } from "./backlog.ts";
 import type { BacklogOptions, Queued } from "./backlog.ts";
 import { Reservations } from "./reservations.ts";
@@ -49,20 +48,15 @@ import { CircuitBreaker, retryDelayMs } from "./retry-policy.ts";
 import { TakeOver } from "./take-over.ts";
 
 /** The peer's services that a consumer uses. */
-export interface DispatcherHost extends Pick<BacklogOptions, "isOnlyLoaded"> {
-  readonly scheduler: Scheduler;
+export interface DispatcherHost
+  extends Pick<Kernel, "scheduler" | "store" | "names" | "committed" | "log">, Pick<BacklogOptions, "isOnlyLoaded"> {
   /** Called when the handler has accepted a deletion, before the event counts as delivered. Never rejects. */
   readonly deletionHandled: (name: string) => Promise<void> | undefined;
-  readonly store: Store;
-  readonly names: ServedNames;
   /** Resolves when the store can be read without blocking on a disk sync. */
-  readonly synced: () => Promise<void>;
-  /** Resolves when the edits that were submitted so far are committed. */
-  readonly committed: () => Promise<void>;
+  readonly awaitSync: () => Promise<void>;
   readonly awareness: AwarenessHost;
   /** The number of a document's open conflicts, once its latest changes have been searched or `hurry` has aborted. */
   readonly conflicts: (name: string, hurry: AbortSignal) => Promise<number>;
-  readonly log: (line: LogLine) => void;
   /** The stage of the initial sync, and whether this peer has or expects links. */
   readonly cluster: () => { readonly filling: string | undefined; readonly hasLinks: boolean };
   /** Whether users are waiting for this peer's sync. */
@@ -138,7 +132,7 @@ export class Dispatcher {
   constructor(host: DispatcherHost, options: DispatcherOptions) {
     const now = host.scheduler.now();
     this.#host = host;
-    this.#nextTick = host.scheduler.deadline("consumers", () => void host.synced().then(() => this.#tick()));
+    this.#nextTick = host.scheduler.deadline("consumers", () => void host.awaitSync().then(() => this.#tick()));
     this.#options = options;
     this.#errors = new HookErrors(host.log);
     this.#backlog = new Backlog(
@@ -241,7 +235,7 @@ export class Dispatcher {
       if (!name.startsWith(prefix) || !this.#host.names.has(name))
         throw new YarrowError("YARROW_CONFIG_INVALID", `consumer group ${group} gets no events for ${name}`);
     }
-    if (this.#state === "running") await this.#host.committed().then(this.#host.synced);
+    if (this.#state === "running") await this.#host.committed().then(this.#host.awaitSync);
     signal?.throwIfAborted();
     if (this.#state !== "running") throw stopped();
     const late = (): Error => {
@@ -481,7 +475,7 @@ export class Dispatcher {
   #start(queued: Queued): void {
     const abort = new AbortController();
     // The handler starts in a later microtask, so that it finds the document running if it calls `stop`.
-    const ended = withoutContext(() => this.#host.synced().then(() => this.#deliver(queued, abort)));
+    const ended = withoutContext(() => this.#host.awaitSync().then(() => this.#deliver(queued, abort)));
     this.#running.set(queued.key, { abort, ended });
   }
 
@@ -507,7 +501,7 @@ export class Dispatcher {
         if (event.type !== "document.updated") await this.#host.deletionHandled(event.name);
         this.#succeeded(row.key, id, beganMs);
         // Settling reads the document, which may have been written while the handler ran.
-        await this.#host.synced();
+        await this.#host.awaitSync();
       }
       this.#backlog.settle(queued, { id, sequence: row.lastSequence }, this.#now());
     } catch (error) {

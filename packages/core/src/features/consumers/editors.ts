@@ -19,7 +19,7 @@ export interface Editors {
 
 interface EditorsHost {
   readonly store: Store;
-  readonly synced: () => Promise<void>;
+  readonly awaitSync: () => Promise<void>;
 }
 
 /** Pages grow from the first size to the second, because most events have few rows and a row can be large. */
@@ -28,7 +28,7 @@ const PAGE_ROWS_MAX = 256;
 
 /** Adds the editors of the log rows after `known.through`, up to the state in `row`. */
 export async function findEditors(
-  { store, synced }: EditorsHost,
+  { store, awaitSync }: EditorsHost,
   row: DocumentRow,
   known: Editors,
   signal: AbortSignal,
@@ -46,7 +46,7 @@ export async function findEditors(
     if (rows.length < limit || latestFirst.size >= CONSUMER_EDITORS_MAX) break;
     before = rows.at(-1)!.sequence;
     await nextTurn();
-    await synced();
+    await awaitSync();
     signal.throwIfAborted();
   }
   for (const user of known.users.toReversed()) latestFirst.add(user);

@@ -10,7 +10,6 @@ import type { RootStream, StreamRequest } from "@yarrow/content/algorithms";
 import type { IdSet } from "@yarrow/content/conflicts";
 import { DOCUMENT_BYTES_MAX, YarrowError, isAlive } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
-import type { Replica } from "@yarrow/replica";
 import { applyParts } from "@yarrow/replica/content";
 import * as Y from "yjs";
 import type { ContentWriteOptions, WriteResult } from "../../api/content.ts";
@@ -20,9 +19,6 @@ import type { LiveDocument } from "../../documents/document-handle.ts";
 import { emptyDocumentUpdate } from "../../documents/empty-document.ts";
 import { storedBytesOf } from "../../documents/reader.ts";
 import { EMPTY_STATE, EMPTY_UPDATE } from "../../documents/writer.ts";
-import type { Writer } from "../../documents/writer.ts";
-import type { TaskRunner } from "../../engine/tasks.ts";
-import type { SqliteStore } from "../../store/sqlite-store.ts";
 import {
   STREAMS_MAX,
   STREAM_BATCH_CHARACTERS,
@@ -38,14 +34,10 @@ import { StreamSource, isAsyncIterable } from "./stream-source.ts";
 import type { TASKS } from "./stream-tasks.ts";
 import type { Acting } from "../../documents/actor.ts";
 import { WriteRefusedError } from "../../documents/evicted.ts";
+import type { Kernel } from "../../documents/kernel.ts";
 
-export interface ContentStreamsParts {
-  readonly store: SqliteStore;
-  readonly replica: Pick<Replica, "watchEdits">;
-  readonly writer: Writer;
-  readonly tasks: TaskRunner;
+export interface ContentStreamsParts extends Pick<Kernel, "store" | "replica" | "writer" | "tasks" | "assertOpen"> {
   readonly editorSchema: string | undefined;
-  readonly assertOpen: () => void;
 }
 
 /** A stream's copy of its document. */

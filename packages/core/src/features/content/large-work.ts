@@ -3,16 +3,11 @@
  * document near the limits take several hundred megabytes each, in three different threads.
  */
 import { NameLocks } from "../../base/concurrency/name-locks.ts";
-import type { HandleHost } from "../../documents/document-handle.ts";
+import type { Kernel } from "../../documents/kernel.ts";
 import { storedBytesOf } from "../../documents/reader.ts";
-import type { WorkerPool } from "../../engine/worker-pool.ts";
-import type { SqliteStore } from "../../store/sqlite-store.ts";
 import { LARGE_DOCUMENT_BYTES, LARGE_SOURCE_CHARACTERS } from "./limits.ts";
 
-export interface LargeWorkParts {
-  readonly store: SqliteStore;
-  readonly host: HandleHost;
-  readonly pool: Pick<WorkerPool, "largeCompactionsEnded">;
+export interface LargeWorkParts extends Pick<Kernel, "store" | "committed" | "pool"> {
   readonly queries: { whilePaused<T>(work: () => Promise<T>): Promise<T> };
 }
 
@@ -29,13 +24,13 @@ export class LargeWork {
    * committed. Its turn then lasts until the document is compacted.
    */
   run<T>(name: string, length: number, work: (release: () => void) => Promise<T>): Promise<T> {
-    const { store, host, pool, queries } = this.#parts;
+    const { store, committed, pool, queries } = this.#parts;
     const storedBytes = storedBytesOf(store, name);
     if (length < LARGE_SOURCE_CHARACTERS && storedBytes < LARGE_DOCUMENT_BYTES) return work(() => {});
     return new Promise((resolve, reject) => {
       const turn = async (): Promise<void> => {
         await new Promise<void>((release) => void work(release).then(resolve, reject).finally(release));
-        await host.committed();
+        await committed();
         await pool.largeCompactionsEnded();
       };
       this.#turns.hold("", undefined, () => queries.whilePaused(turn)).catch(reject);

@@ -6,24 +6,20 @@
  * copy and resolves their conflicts. Repeating it twice changes nothing.
  */
 import { AuthorDeletions, decodeIdSet, intersection } from "@yarrow/content";
-import type { Actor, Replica } from "@yarrow/replica";
+import type { Actor } from "@yarrow/replica";
 import type { Cache } from "../../base/caches/cache.ts";
-import type { Writer } from "../../documents/writer.ts";
 import type { RunTask } from "../../engine/tasks.ts";
-import type { SqliteStore } from "../../store/sqlite-store.ts";
 import type { TASKS } from "./content-jobs.ts";
 import type { Removal } from "./content-work.ts";
 import type { LargeWork } from "./large-work.ts";
 import { WriteRefusedError } from "../../documents/evicted.ts";
+import type { Kernel } from "../../documents/kernel.ts";
 
 /** What a remembered write counts besides its content, and for each range of its deletions. */
 const ENTRY_CHARACTERS = 256;
 const RANGE_CHARACTERS = 32;
 
-interface LateEditsParts {
-  readonly store: SqliteStore;
-  readonly replica: Pick<Replica, "watchEdits">;
-  readonly writer: Writer;
+interface LateEditsParts extends Pick<Kernel, "store" | "replica" | "writer"> {
   readonly large: LargeWork;
   /** Must lead to a call of `carryDeletions`. */
   readonly onLateDeletion: (name: string) => void;

@@ -5,14 +5,12 @@
 import { CONTENT_BYTES_MAX, DELETED_SINCE, formatBase, parseBase, stringifyJson, unknownBase } from "@yarrow/content";
 import { DOCUMENT_BYTES_MAX, YarrowError } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
-import type { Replica } from "@yarrow/replica";
 import type { ContentFormat, ContentWriteOptions, ReadOptions, ReadResult, WriteResult } from "../../api/content.ts";
 import type { PastDocument } from "../../api/history.ts";
-import type { Wanted } from "../../engine/aspects.ts";
 import { EMPTY_UPDATE } from "../../documents/writer.ts";
-import type { Edit, LockedDocument, Reservation, Writer } from "../../documents/writer.ts";
+import type { Edit, LockedDocument, Reservation } from "../../documents/writer.ts";
 import type { ContentEdit, ContentRead, PreparedEdit, RenderedContent, VersionState } from "./content-work.ts";
-import type { RunTask, TaskRunner } from "../../engine/tasks.ts";
+import type { RunTask } from "../../engine/tasks.ts";
 import { ContentStreams, isStream } from "./content-streams.ts";
 import type { TASKS } from "./content-jobs.ts";
 import type { LargeWork } from "./large-work.ts";
@@ -22,26 +20,17 @@ import { checkReadOptions, checkWriteOptions } from "./options.ts";
 import { SmallWrites } from "./small-writes.ts";
 import type { SmallWritesParts } from "./small-writes.ts";
 import type { Acting } from "../../documents/actor.ts";
+import type { Kernel } from "../../documents/kernel.ts";
+import type { PeerVersions } from "../versions/peer-versions.ts";
 
-export interface PeerContentParts extends SmallWritesParts {
-  readonly replica: Pick<Replica, "watchEdits">;
-  readonly writer: Writer;
+export interface PeerContentParts extends Pick<Kernel, "replica" | "writer" | "tasks">, SmallWritesParts {
   readonly large: LargeWork;
   readonly onLateDeletion: (name: string) => void;
   /** The configured schema specification as JSON text. */
   readonly editorSchema: string | undefined;
   readonly ignoreConflicts: readonly string[];
-  readonly tasks: TaskRunner;
   /** Returns undefined if the document has no version with this id. */
-  readonly readVersion: (name: string, id: string) => Promise<VersionState | undefined>;
-  /** `show` takes the id of a version, or a base. */
-  readonly versions: {
-    show(
-      name: string,
-      version: string,
-      wanted: Wanted<"update">,
-    ): Promise<Pick<PastDocument, "name" | "state" | "update" | "fingerprint">>;
-  };
+  readonly versions: Pick<PeerVersions, "read" | "show">;
 }
 
 export type SourceOptions = Omit<Acting<ContentWriteOptions>, "format"> &
@@ -75,6 +64,11 @@ export class PeerContent {
     this.#streams = new ContentStreams(parts);
     this.#small = new SmallWrites(parts);
     this.lateEdits = new LateEdits(parts, this.#run);
+  }
+
+  /** Lets other work on a large document take turns with conversions. */
+  inTurn<T>(name: string, work: () => Promise<T>): Promise<T> {
+    return this.#large.run(name, 0, work);
   }
 
   /** See `Peer.read`. */
@@ -322,7 +316,7 @@ export class PeerContent {
 
   async #resolveBase(name: string, base: string): Promise<string | VersionState> {
     if (parseBase(base) !== undefined) return base;
-    const version = await this.#parts.readVersion(name, base);
+    const version = await this.#parts.versions.read(name, base);
     if (version !== undefined) return { incarnation: version.incarnation, update: version.update };
     throw unknownBase(name, "the base is neither the Yarrow-Base of a read nor the id of a version of this document");
   }

@@ -7,16 +7,13 @@
  */
 import { YarrowError } from "@yarrow/protocol";
 import { performance } from "../../base/time/performance.ts";
+import type { Kernel } from "../../documents/kernel.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import type { editSmall, editUnused } from "./content-jobs.ts";
 import type { ContentEdit, PreparedEdit } from "./content-work.ts";
 import { SMALL_SOURCE_CHARACTERS_MAX, SMALL_VALUES_MAX, SMALL_WRITES_SLICE_MS } from "./limits.ts";
 
-export interface SmallWritesParts {
-  readonly store: SqliteStore;
-  readonly committed: () => Promise<void>;
-  readonly assertOpen: () => void;
-}
+export type SmallWritesParts = Pick<Kernel, "store" | "committed" | "assertOpen">;
 
 const JSON_FORMATS: readonly ContentEdit["format"][] = ["merge-patch", "json", "any-json"];
 

@@ -4,18 +4,15 @@
  */
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import { describedIn, listPieces, unfinishedPrefix } from "../../companions/stored-file.ts";
+import type { Kernel } from "../../documents/kernel.ts";
 import { unlessFollower } from "../../documents/writer.ts";
-import type { Writer } from "../../documents/writer.ts";
-import type { DueNames, Handler, NameQueue } from "../../engine/name-queue.ts";
-import type { SqliteStore } from "../../store/sqlite-store.ts";
+import type { DueNames, Handler } from "../../engine/name-queue.ts";
 
-export interface UnfinishedUploadsParts {
-  readonly store: SqliteStore;
-  readonly writer: Writer;
-  readonly queue: NameQueue;
+export interface UnfinishedUploadsParts extends Pick<
+  Kernel,
+  "store" | "writer" | "queue" | "committed" | "assertOpen"
+> {
   readonly isCatchingUp: () => boolean;
-  readonly committed: () => Promise<void>;
-  readonly assertOpen: () => void;
 }
 
 interface Running {

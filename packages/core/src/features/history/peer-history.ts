@@ -5,18 +5,15 @@
 import { isDate } from "node:util/types";
 import { isAlive, writtenIncarnation, YarrowError } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
-import type { HistoryEntry, RevertEdit, Store } from "@yarrow/replica";
+import type { HistoryEntry, RevertEdit } from "@yarrow/replica";
 import type * as Y from "yjs";
 import { DOCUMENTS_PAGE, DOCUMENTS_PAGE_MAX, HISTORY_PAGE, HISTORY_PAGE_MAX, TOGETHER_MS } from "../../base/limits.ts";
 import type { ListOptions } from "../../api/documents.ts";
 import { DETAIL } from "../../documents/describe.ts";
 import type { Aspect, Aspects, Wanted } from "../../engine/aspects.ts";
 import { unpackRoots } from "../../documents/packed-roots.ts";
-import type { HandleHost } from "../../documents/document-handle.ts";
-import type { DocumentReader } from "../../documents/reader.ts";
 import { EMPTY_STATE, EMPTY_UPDATE } from "../../documents/writer.ts";
-import type { Writer } from "../../documents/writer.ts";
-import type { RunTask, TaskRunner } from "../../engine/tasks.ts";
+import type { RunTask } from "../../engine/tasks.ts";
 import { ambiguousInstant } from "./arrival-times.ts";
 import type { ArrivalTime, ArrivalTimes } from "./arrival-times.ts";
 import { markRestored } from "./mark-restored.ts";
@@ -33,20 +30,18 @@ import type {
   RevertResult,
 } from "../../api/history.ts";
 import type { Acting } from "../../documents/actor.ts";
+import type { Kernel } from "../../documents/kernel.ts";
 
 /** The aspects that a past state can have. */
 export type PastAspect = (typeof DETAIL)[number];
 
 export type DescribedPast<Some extends PastAspect> = Omit<PastDetail, Aspect> & Pick<Aspects, Some>;
 
-export interface PeerHistoryParts {
+export interface PeerHistoryParts extends Pick<
+  Kernel,
+  "reader" | "writer" | "handles" | "tasks" | "store" | "assertOpen"
+> {
   readonly times: ArrivalTimes;
-  readonly reader: DocumentReader;
-  readonly writer: Writer;
-  readonly handles: Pick<HandleHost, "yjs">;
-  readonly tasks: TaskRunner;
-  readonly store: Store;
-  readonly assertOpen: () => void;
 }
 
 export class PeerHistory {

@@ -13,11 +13,10 @@ import type { AuthorRecorder } from "../authors/author-recorder.ts";
 import { NameLocks } from "../../base/concurrency/name-locks.ts";
 import { LINEAGE_PREFIX, ownerKeyOf } from "../../companions/records.ts";
 import { homeKeyOf } from "../../companions/stored-file.ts";
-import type { Writer } from "../../documents/writer.ts";
-import type { Change, DueNames, Handler, NameQueue, Work } from "../../engine/name-queue.ts";
-import type { RunTask, TaskRunner } from "../../engine/tasks.ts";
+import type { Kernel } from "../../documents/kernel.ts";
+import type { Change, DueNames, Handler, Work } from "../../engine/name-queue.ts";
+import type { RunTask } from "../../engine/tasks.ts";
 import type { LogMark } from "../../store/metadata/log-mark.ts";
-import type { SqliteStore } from "../../store/sqlite-store.ts";
 import { hasMoved } from "./plan-late-files.ts";
 import { isSmallPlan } from "./plan-size.ts";
 import { plan as planNow } from "./plan.ts";
@@ -33,14 +32,11 @@ const ROUNDS_MAX = 64;
 /** Names with large plans whose progress is remembered. Beyond it, their content is read again. */
 const LARGE_NAMES_MAX = 256;
 
-export interface FinisherParts {
-  readonly store: SqliteStore;
-  readonly writer: Writer;
-  readonly queue: NameQueue;
-  readonly tasks: TaskRunner;
-  readonly recorder: AuthorRecorder;
-  readonly committed: () => Promise<void>;
-  readonly assertOpen: () => void;
+export interface FinisherParts extends Pick<
+  Kernel,
+  "store" | "writer" | "queue" | "tasks" | "committed" | "assertOpen"
+> {
+  readonly authors: AuthorRecorder;
   /** Removes an incarnation from this peer's disk and archive. */
   readonly purge: (name: string, incarnation: Incarnation) => Promise<void>;
 }
@@ -133,7 +129,7 @@ export class Finisher implements Handler {
 
   /** Resolves to the last plan, which has nothing left to write. */
   async #finish(name: string, work?: Work): Promise<Plan> {
-    const { writer, recorder, purge } = this.#parts;
+    const { writer, authors, purge } = this.#parts;
     const [next, unwritable] = [new Set<string>(), new Set<string>()];
     for (let round = 0; round < ROUNDS_MAX; round++) {
       const plannedAtMs = performance.now();
@@ -143,7 +139,7 @@ export class Finisher implements Handler {
       for (const incarnation of plan.purges) await purge(name, incarnation);
       const attributions = plan.attributions.filter((gathered) => !unwritable.has(gathered.name));
       if (plan.writes.length === 0 && attributions.length === 0) {
-        if (round > 0) recorder.handedOn(name);
+        if (round > 0) authors.handedOn(name);
         if (plan.waits && this.#due.after(name) === undefined) this.#due.add(name, 0);
         return { ...plan, next: [...next] };
       }
@@ -153,7 +149,7 @@ export class Finisher implements Handler {
       );
       const records = [...Map.groupBy(attributions, (gathered) => gathered.name)].map(([target, all]) =>
         this.#copyOnce(target, plannedAtMs, async () => {
-          if ((await Promise.all(all.map((one) => recorder.write(one)))).includes("skipped")) unwritable.add(target);
+          if ((await Promise.all(all.map((one) => authors.write(one)))).includes("skipped")) unwritable.add(target);
         }),
       );
       await Promise.all([...writes, ...records]);

@@ -24,24 +24,20 @@ import type { RowEvidence } from "../../companions/row-marks.ts";
 import { versionSizes } from "../../companions/stored-version.ts";
 import { exists } from "../../documents/copy.ts";
 import type { CopyOptions, DocumentCopier } from "../../documents/copy.ts";
+import type { Kernel } from "../../documents/kernel.ts";
 import { deletedMeanwhile } from "../../documents/writer.ts";
-import type { Writer } from "../../documents/writer.ts";
-import type { TaskRunner } from "../../engine/tasks.ts";
 import type { TASKS } from "./plan.ts";
 import type { Finisher } from "./finisher.ts";
 
-export interface RenameParts {
-  readonly writer: Writer;
-  readonly committed: () => Promise<void>;
-  readonly store: Store;
-  readonly tasks: TaskRunner;
+export interface RenameParts extends Pick<
+  Kernel,
+  "writer" | "committed" | "store" | "tasks" | "assertMayDelete" | "assertOpen"
+> {
   readonly copier: DocumentCopier;
-  readonly recorder: AuthorRecorder;
+  readonly authors: AuthorRecorder;
   readonly finisher: Finisher;
   /** A consistency token for a document's current state. */
   readonly tokenOf: (name: string) => string;
-  readonly assertMayDelete: (name: string) => void;
-  readonly assertOpen: () => void;
 }
 
 export interface RenameOptions extends CopyOptions {
@@ -78,10 +74,10 @@ export async function rename(
     const { marks, records: aboutRow } = evidence(deletionOf(source.incarnation));
     const records = [...renamedRecords(source, target), ...aboutRow];
     await writer.delete({ ...source, by: "peer", ending: "renamed", seen, marks, records });
-    await parts.recorder.flush();
+    await parts.authors.flush();
     await parts.finisher.settle([from]);
     assertOpen();
-    await parts.recorder.renamedTo(target);
+    await parts.authors.renamedTo(target);
     assertOpen();
     return { token: parts.tokenOf(to), records };
   });

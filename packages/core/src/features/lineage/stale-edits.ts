@@ -6,22 +6,17 @@
  * 2. Handing over the same state again, on any peer, changes nothing.
  * 3. A kept version lacks the content that a merge on the device has hidden, so that is recorded as conflicts.
  */
-import { YarrowError } from "@yarrow/protocol";
+import { YarrowError, lastDeletion } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { encodeStateVector, endingOf, scanUpdate, wasMoved } from "@yarrow/replica";
 import type { AuthorRecorder } from "../authors/author-recorder.ts";
 import { MINUTE_MS } from "../authors/attributions.ts";
 import { COPIES_TIMEOUT_MS } from "../../base/limits.ts";
-import type { LogLine } from "../../base/monitoring/log.ts";
 import { fenceOf } from "../../companions/records.ts";
 import type { ClockRange } from "../../companions/stored-version.ts";
-import type { HandleHost } from "../../documents/document-handle.ts";
 import { EMPTY_STATE } from "../../documents/writer.ts";
-import type { Writer } from "../../documents/writer.ts";
-import type { RunTask, TaskRunner } from "../../engine/tasks.ts";
-import type { ServedNames } from "../../scopes/served-names.ts";
+import type { RunTask } from "../../engine/tasks.ts";
 import type { StaleEditsPort, StaleWriter, Verdict } from "../../sessions/hand-over.ts";
-import type { SqliteStore } from "../../store/sqlite-store.ts";
 import { LineageReader } from "./destinations.ts";
 import type { Finisher } from "./finisher.ts";
 import { isKept, keptWrites } from "./keep.ts";
@@ -29,6 +24,8 @@ import { endedIncarnations, renamedBeforeErasure, seenClocks } from "./match-cop
 import type { TASKS } from "./plan.ts";
 import type { Forward, StalePlan } from "./plan-stale-edits.ts";
 import { WriteRefusedError } from "../../documents/evicted.ts";
+import type { Kernel } from "../../documents/kernel.ts";
+import { incarnationOf } from "../../documents/reader.ts";
 
 /** Bytes of hand-overs that are being saved. Further tabs are told to try again. */
 const STALE_BYTES_MAX = 64 * 1024 * 1024;
@@ -43,17 +40,13 @@ export interface KeptHandOver {
   readonly unseen: readonly ClockRange[];
 }
 
-export interface StaleEditsParts {
-  readonly store: SqliteStore;
-  readonly writer: Writer;
-  readonly tasks: TaskRunner;
+export interface StaleEditsParts extends Pick<
+  Kernel,
+  "store" | "writer" | "tasks" | "names" | "handles" | "replica" | "clock" | "assertOpen" | "log"
+> {
   readonly finisher: Finisher;
-  readonly recorder: AuthorRecorder;
+  readonly authors: AuthorRecorder;
   readonly recordHidden: (name: string, handOver: KeptHandOver) => Promise<void>;
-  readonly names: ServedNames;
-  readonly host: Pick<HandleHost, "refusal">;
-  readonly assertOpen: () => void;
-  readonly log: (line: LogLine) => void;
 }
 
 /** `moved`: the document was renamed or deleted again. */
@@ -69,14 +62,26 @@ export class StaleEdits implements StaleEditsPort {
     this.#run = parts.tasks.of("lineage");
   }
 
+  /** Whether this peer may have yet to receive the deletion, rename or erasure that precedes an incarnation. */
+  lagsBehind(name: string, incarnation: Incarnation): boolean {
+    const { store, replica, clock } = this.#parts;
+    const ended = lastDeletion(incarnation);
+    try {
+      return ended > 0 && incarnationOf(store, name) < ended && replica.mayLag(clock());
+    } catch {
+      // The engine reports a store that fails. The client tries another peer meanwhile.
+      return true;
+    }
+  }
+
   async seen(name: string): Promise<Uint8Array | "erased" | "refused"> {
-    const { store, host, assertOpen } = this.#parts;
+    const { store, handles, assertOpen } = this.#parts;
     await store.syncs.synced();
     assertOpen();
     const { fence, current, last } = this.#read(name);
     if (last === undefined && renamedBeforeErasure(new LineageReader(store), name, current).length === 0)
       return "erased";
-    return host.refusal() === undefined ? encodeStateVector(seenClocks(fence, last ?? 0)) : "refused";
+    return handles.refusal() === undefined ? encodeStateVector(seenClocks(fence, last ?? 0)) : "refused";
   }
 
   async isLacking(name: string, update: Uint8Array): Promise<boolean> {
@@ -161,7 +166,7 @@ export class StaleEdits implements StaleEditsPort {
   }
 
   async #keep(stale: StaleWriter, kept: NonNullable<StalePlan["kept"]>): Promise<Verdict> {
-    const { store, writer, recorder, assertOpen, log } = this.#parts;
+    const { store, writer, authors, assertOpen, log } = this.#parts;
     const { user } = stale;
     const { place, id, unseen } = kept;
     await store.syncs.synced();
@@ -179,7 +184,7 @@ export class StaleEdits implements StaleEditsPort {
     const attributions = (unseen ?? [])
       .filter(([client, from, to]) => from < to && (client === stale.client || stale.clients?.includes(client)))
       .map(([client, from, to]) => ({ client, from, to, minute, user, scope }));
-    if (recorder.isEnabled && user !== "" && attributions.length > 0) await recorder.write({ ...place, attributions });
+    if (authors.isEnabled && user !== "" && attributions.length > 0) await authors.write({ ...place, attributions });
     return "saved";
   }
 }

@@ -2,17 +2,12 @@
 import { abortWith } from "@yarrow/client/wire";
 import { YarrowError } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
-import type { Replica } from "@yarrow/replica";
 import type { Load, LoadAnswer, LoadQuestion, Store } from "../../api/load.ts";
-import type { Counters } from "../../base/monitoring/counters.ts";
 import { HookErrors, hookErrorMessage } from "../../base/monitoring/hook-errors.ts";
 import { HookHealth } from "../../base/monitoring/hook-health.ts";
-import type { LogLine } from "../../base/monitoring/log.ts";
-import type { Problems } from "../../base/monitoring/problems.ts";
 import type { Slots } from "../../base/concurrency/shared-slots.ts";
 import { unlessAborted } from "../../base/concurrency/unless-aborted.ts";
-import type { HandleHost } from "../../documents/document-handle.ts";
-import type { Writer } from "../../documents/writer.ts";
+import type { Kernel } from "../../documents/kernel.ts";
 import { LOAD_TIMEOUT_MS, REVISION_LENGTH_MAX } from "./load-limits.ts";
 import { LoadMemory } from "./load-memory.ts";
 import { abortIfStalled } from "./load-progress.ts";
@@ -44,20 +39,15 @@ export interface FirstLoad {
   readonly isLastTry: boolean;
 }
 
-export interface LoaderParts extends Converters {
+export interface LoaderParts
+  extends
+    Pick<Kernel, "replica" | "clock" | "handles" | "writer" | "assertMayDelete" | "log" | "problems" | "counters">,
+    Converters {
   /** Undefined without the `store` hook, and while this peer may not store. */
   readonly storing: () => Storing | undefined;
   readonly hook: LoadHook;
-  readonly replica: Pick<Replica, "covers" | "notYet" | "stateVector">;
-  readonly clock: () => number;
-  readonly host: Pick<HandleHost, "committed" | "refusal">;
-  readonly writer: Writer;
-  readonly assertMayDelete: (name: string) => void;
   /** The application's state of this document lacks edits that the peer has. */
   readonly onBehind: (name: string) => void;
-  readonly options: { readonly log: (line: LogLine) => void };
-  readonly problems: Problems;
-  readonly counters: Pick<Counters, "hookFailures">;
 }
 
 export interface Asking {
@@ -84,7 +74,7 @@ export class HookCalls {
 
   constructor(parts: LoaderParts) {
     this.#parts = parts;
-    this.#errors = new HookErrors(parts.options.log);
+    this.#errors = new HookErrors(parts.log);
   }
 
   /** Passes the row to `use`, which keeps the call's slot and memory. Errors: YARROW_LOAD_REFUSED, YARROW_LOAD_FAILED. */
@@ -94,7 +84,7 @@ export class HookCalls {
     use: (row: Row) => Promise<void>,
     { prepare, isOnlyForBytes = false }: Asking = {},
   ): Promise<void> {
-    const { hook, host, replica, counters } = this.#parts;
+    const { hook, handles, replica, counters } = this.#parts;
     const { signal } = abort;
     const queueTimer = setTimeout(() => abort.abort(new Error(NOT_ASKED)), LOAD_TIMEOUT_MS);
     let wasAsked = false;
@@ -114,7 +104,7 @@ export class HookCalls {
         if (hook.store !== undefined && row.kind !== "empty" && row.revision === undefined)
           throw new Error(NO_REVISION);
         if (hook.store !== undefined && hasInvalidRevision(answer)) this.#warnOfRevision(question.name);
-        await host.committed();
+        await handles.committed();
         signal.throwIfAborted();
         await use(row);
       }, signal);

@@ -7,18 +7,13 @@ import type { Contribution } from "@yarrow/replica";
 import type { LoadedRoot } from "../../api/load.ts";
 import type { TASKS } from "../content/content-jobs.ts";
 import { asEncodingV1 } from "../../documents/convert-update.ts";
+import type { Kernel } from "../../documents/kernel.ts";
 import { EMPTY_UPDATE } from "../../documents/writer.ts";
-import type { TaskRunner } from "../../engine/tasks.ts";
-import type { WorkerPool } from "../../engine/worker-pool.ts";
-import type { SqliteStore } from "../../store/sqlite-store.ts";
 import { LOAD_ROOTS_MAX } from "./load-limits.ts";
 import type { LoadMemory } from "./load-memory.ts";
 import { recognizeStored } from "./stored-states.ts";
 
-export interface Converters {
-  readonly store: SqliteStore;
-  readonly pool: WorkerPool;
-  readonly tasks: TaskRunner;
+export interface Converters extends Pick<Kernel, "store" | "pool" | "tasks"> {
   readonly editorSchema: string | undefined;
 }
 

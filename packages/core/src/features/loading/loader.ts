@@ -60,7 +60,7 @@ export class Loader {
   constructor(parts: LoaderParts) {
     this.#parts = parts;
     this.calls = new HookCalls(parts);
-    this.states = new LoadedStates(parts.store, parts.writer, parts.options.log);
+    this.states = new LoadedStates(parts.store, parts.writer, parts.log);
     this.merger = new RowMerger(parts, this.calls, this.states);
     this.reloader = new Reloader(parts, this);
   }
@@ -75,8 +75,8 @@ export class Loader {
     const incarnation = this.#incarnationOf(name);
     if (isAlive(incarnation) || isReservedName(name)) return false;
     if (incarnation === 0) return true;
-    const { host, store } = this.#parts;
-    return host.refusal() === undefined && store.syncs.peek(() => isRowGone(store, { name, incarnation }));
+    const { handles, store } = this.#parts;
+    return handles.refusal() === undefined && store.syncs.peek(() => isRowGone(store, { name, incarnation }));
   }
 
   /** Whether loads wait for the initial sync, in which case a client is better served by another peer. */
@@ -122,11 +122,11 @@ export class Loader {
    * briefly for the answer. With the `store` hook, only that hook counts as the application. Never rejects.
    */
   async noteDeletion(name: string): Promise<void> {
-    const { hook, host, writer } = this.#parts;
+    const { hook, handles, writer } = this.#parts;
     if (hook.store !== undefined) return;
     const record = async (): Promise<void> => {
       const incarnation = this.#incarnationOf(name);
-      if (isAlive(incarnation) || host.refusal() !== undefined || this.isNeededToEdit(name)) return;
+      if (isAlive(incarnation) || handles.refusal() !== undefined || this.isNeededToEdit(name)) return;
       if ((await this.calls.isAbsent(name)) && this.#closed === undefined)
         await writer.merge({ name: absentRecord({ name, incarnation }), incarnation: 2 }, { by: "peer", copies: 0 });
     };
@@ -147,7 +147,7 @@ export class Loader {
     // These preconditions need an existing document, so the caller is about to fail.
     if ((expects !== undefined && expects !== "") || !isUnloaded()) return false;
     this.#parts.assertMayDelete(name);
-    await this.#parts.host.committed();
+    await this.#parts.handles.committed();
     if (this.#closed !== undefined) throw this.#closed;
     if (!isUnloaded()) return false;
     const before = this.#incarnationOf(name);
@@ -190,17 +190,17 @@ export class Loader {
   }
 
   async #run(name: string, before: Incarnation, abort: AbortController): Promise<void> {
-    const { host, replica } = this.#parts;
+    const { handles, replica } = this.#parts;
     const { signal } = abort;
     const isUnchanged = (): boolean => this.#incarnationOf(name) === before;
     const prepare = async (): Promise<boolean> => {
       await this.#pauses.get(name);
       // A write that was submitted earlier may create the document.
-      await host.committed();
+      await handles.committed();
       while (replica.notYet() !== undefined) await sleep(POLL_MS, undefined, { signal });
       signal.throwIfAborted();
       if (!isUnchanged()) return false;
-      if (host.refusal() !== undefined) throw new Error("a follower cannot load documents; open it on a writer");
+      if (handles.refusal() !== undefined) throw new Error("a follower cannot load documents; open it on a writer");
       return true;
     };
     const create = async (row: Row): Promise<boolean> => {

@@ -95,8 +95,8 @@ export class Reloader {
   }
 
   #writable(name: string): DocumentRow | undefined {
-    const { store, host, replica } = this.#parts;
-    if (this.#isClosed || isReservedName(name) || host.refusal() || replica.notYet()) return undefined;
+    const { store, handles, replica } = this.#parts;
+    if (this.#isClosed || isReservedName(name) || handles.refusal() || replica.notYet()) return undefined;
     const row = store.syncs.peek(() => store.readDocument(name));
     return row && isAlive(row.incarnation) && !row.quarantined ? row : undefined;
   }

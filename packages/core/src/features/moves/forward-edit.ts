@@ -16,12 +16,12 @@ import type { AuthorRecorder } from "../authors/author-recorder.ts";
 import type { MoveHost } from "./import-move.ts";
 
 export interface ForwardHost extends MoveHost {
-  readonly recorder: AuthorRecorder;
+  readonly authors: AuthorRecorder;
 }
 
 /** See `ImportStateOptions.as`. */
 export async function forwardEdit(
-  { writer, store, synced, recorder }: ForwardHost,
+  { writer, store, synced, authors }: ForwardHost,
   name: string,
   state: DocumentState,
   { as, copies, signal, timeoutMs = COPIES_TIMEOUT_MS }: ImportStateOptions,
@@ -49,7 +49,7 @@ export async function forwardEdit(
   const { outcome } = await writer.merge(write, { ...options, copies: 0 });
   if (outcome === "superseded") return { outcome };
   const attributions = attributionsOf(update, clocks, by.user, String(incarnation));
-  if (recorder.isEnabled && attributions.length > 0) await recorder.write({ name, incarnation, attributions });
+  if (authors.isEnabled && attributions.length > 0) await authors.write({ name, incarnation, attributions });
   // The copies come last, because a retry after their timeout would find nothing new to attribute.
   return writer.merge(write, options);
 }

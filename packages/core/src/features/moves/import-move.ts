@@ -18,9 +18,10 @@ import { fenceOf, keptRecord, movedRecord } from "../../companions/records.ts";
 import { decodeDescription, encodeValue, isVersionId, versionNames } from "../../companions/stored-version.ts";
 import type { Acting } from "../../documents/actor.ts";
 import { checkState } from "../../documents/checked-updates.ts";
+import type { Kernel } from "../../documents/kernel.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import { deletedMeanwhile } from "../../documents/writer.ts";
-import type { StateWrite, Writer } from "../../documents/writer.ts";
+import type { StateWrite } from "../../documents/writer.ts";
 import { ledgerName } from "../authors/attributions.ts";
 import type { Attribution } from "../authors/attributions.ts";
 import { missingIn } from "../authors/authorship.ts";
@@ -29,11 +30,7 @@ import { carriedDescription } from "../lineage/plan-versions.ts";
 import { removalOf } from "../versions/removal.ts";
 import { FIRST, REMOVED, authorsIn, encodeAuthors } from "./moved-parts.ts";
 
-export interface MoveHost {
-  readonly writer: Writer;
-  readonly store: Store;
-  /** Errors: YARROW_PEER_CLOSED. */
-  readonly synced: () => Promise<void>;
+export interface MoveHost extends Pick<Kernel, "writer" | "store" | "synced"> {
   /** A name that only the application's database has so far is taken too. */
   readonly loader: { load(name: string, signal?: AbortSignal): Promise<void> } | undefined;
 }

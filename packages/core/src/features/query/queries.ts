@@ -15,13 +15,9 @@ import { abortWith } from "@yarrow/client/wire";
 import { YarrowError } from "@yarrow/protocol";
 import { endOfPrefix, lacksFirstEdit } from "@yarrow/replica";
 import type { ArrivalSequence, Fact } from "@yarrow/replica";
-import type { Counters } from "../../base/monitoring/counters.ts";
 import type { Peer } from "../../api/peer.ts";
 import type { QueryOptions, QueryResult, QueryStatus } from "../../api/query.ts";
-import type { LogLine } from "../../base/monitoring/log.ts";
 import { performance } from "../../base/time/performance.ts";
-import type { Scheduler } from "../../base/time/scheduler.ts";
-import type { ServedNames } from "../../scopes/served-names.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import type { SearchOptions, SearchResults } from "../../api/search.ts";
 import { requestQuarantine } from "../../documents/reader.ts";
@@ -30,6 +26,7 @@ import { checkQuery, invalid } from "./check-sql.ts";
 import { FirstBuild } from "./first-build.ts";
 import type { CatchUp } from "./index-demand.ts";
 import type { QueryParams } from "../../api/query.ts";
+import type { Kernel } from "../../documents/kernel.ts";
 import { Projection } from "./projection.ts";
 import type { ProjectionState } from "./projection.ts";
 import { PROJECTION_FILE } from "./projection-schema.ts";
@@ -52,8 +49,7 @@ import {
 import { TEXT_INDEXES, textIndexesOf } from "./text-indexes.ts";
 import type { TextIndex } from "./text-indexes.ts";
 
-export interface QueriesOptions {
-  readonly scheduler: Scheduler;
+export interface QueriesOptions extends Pick<Kernel, "scheduler" | "store" | "names" | "counters" | "log"> {
   readonly folder: string;
   /** See `PeerOptions.query`. */
   readonly enabled: boolean | undefined;
@@ -64,10 +60,6 @@ export interface QueriesOptions {
   /** Whether the peer has the documents with which it will serve users. */
   readonly hasArrived: () => boolean;
   readonly peer: Pick<Peer, "status" | "waitFor">;
-  readonly store: SqliteStore;
-  readonly names: ServedNames;
-  readonly counters: Counters;
-  readonly log: (line: LogLine) => void;
 }
 
 /** A result whose rows are already serialized, so that they can be forwarded without parsing. */

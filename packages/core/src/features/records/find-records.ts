@@ -4,7 +4,7 @@
 import { matcherOf } from "@yarrow/content/where";
 import type { Condition } from "@yarrow/content/where";
 import type { QueryOptions } from "../../api/query.ts";
-import type { Show } from "../../documents/document-detail.ts";
+import type { Kernel } from "../../documents/kernel.ts";
 import type { Queries } from "../query/queries.ts";
 import { Ranking } from "../query/ranking.ts";
 import type { Order } from "../query/ranking.ts";
@@ -16,11 +16,8 @@ import type { Page } from "./page-text.ts";
 import { formatCursor, readCursor } from "./sort-cursor.ts";
 import { readInWorker, shownValue } from "./stored-records.ts";
 
-export interface FindParts {
+export interface FindParts extends Pick<Kernel, "show" | "synced"> {
   readonly queries: Queries;
-  readonly show: Show;
-  /** After this, a read does not block on a disk sync. Errors: YARROW_PEER_CLOSED. */
-  readonly synced: () => Promise<void>;
 }
 
 interface FindRequest {

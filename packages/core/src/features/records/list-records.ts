@@ -2,13 +2,12 @@
 import type { Condition } from "@yarrow/content/where";
 import { NAME_BYTES_MAX, YarrowError } from "@yarrow/protocol";
 import { listVisible } from "@yarrow/replica";
-import type { Store } from "@yarrow/replica";
 import { nextTurn } from "../../base/time/background.ts";
 import type { JsonRecord, RecordsOptions } from "../../api/records.ts";
 import type { Show } from "../../documents/document-detail.ts";
+import type { Kernel } from "../../documents/kernel.ts";
 import { readDocument } from "../../documents/reader.ts";
 import { listNames } from "../../scopes/combine.ts";
-import type { ServedNames } from "../../scopes/served-names.ts";
 import { checkText } from "../query/check-search.ts";
 import { checkSort, checkWhere } from "../query/check-where.ts";
 import { findPage, findSortedPage } from "./find-records.ts";
@@ -20,10 +19,7 @@ import { withBases } from "./record-bases.ts";
 import { foreignCursor, isCursor } from "./sort-cursor.ts";
 import { readInWorker, readSmallValue } from "./stored-records.ts";
 
-export interface ListParts extends FindParts {
-  readonly store: Store;
-  readonly names: ServedNames;
-}
+export type ListParts = Pick<Kernel, "store" | "names"> & FindParts;
 
 export interface PageRequest extends Omit<RecordsOptions, "where"> {
   readonly where?: unknown;

@@ -6,15 +6,11 @@ import { isAlive } from "@yarrow/protocol";
 import type { DocumentRow, Store } from "@yarrow/replica";
 import type { BasedRecord, JsonRecord } from "../../api/records.ts";
 import { nextTurn } from "../../base/time/background.ts";
-import type { Show } from "../../documents/document-detail.ts";
+import type { Kernel } from "../../documents/kernel.ts";
 import { TURN_RECORDS_MAX } from "./limits.ts";
 import { readSmallValue, shownValue } from "./stored-records.ts";
 
-interface BaseParts {
-  readonly store: Store;
-  readonly show: Show;
-  readonly synced: () => Promise<void>;
-}
+type BaseParts = Pick<Kernel, "store" | "show" | "synced">;
 
 /** See `Peer.record`. */
 export async function readRecord<Value>(

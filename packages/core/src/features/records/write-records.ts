@@ -14,19 +14,16 @@ import { NameLocks } from "../../base/concurrency/name-locks.ts";
 import type { Release } from "../../base/concurrency/name-locks.ts";
 import { unlessAborted } from "../../base/concurrency/unless-aborted.ts";
 import { BATCH_DOCUMENTS_MAX } from "../../documents/creation-batches.ts";
-import type { Writer } from "../../documents/writer.ts";
 import type { PeerContent } from "../content/peer-content.ts";
 import type { Loader } from "../loading/loader.ts";
 import { RECORDS_ASKING_MAX, RECORDS_UNCONFIRMED_MAX, RECORDS_WRITING_MAX } from "./limits.ts";
 import { operator } from "../../documents/actor.ts";
-import type { Show } from "../../documents/document-detail.ts";
 import { WriteRefusedError } from "../../documents/evicted.ts";
+import type { Kernel } from "../../documents/kernel.ts";
 
-export interface WriteParts {
-  readonly writer: Writer;
+export interface WriteParts extends Pick<Kernel, "writer" | "show"> {
   readonly content: PeerContent;
   readonly loader: Loader | undefined;
-  readonly show: Show;
   /** Throws unless the peer is open and serves the name. */
   readonly enter: (name: string) => void;
   /** Resolves to whether the document existed. `bulk` is the same for all deletions of one call. */

@@ -19,26 +19,17 @@ import { RepeatedRevocations } from "../../auth/repeated-revocations.ts";
 import { RevocationList } from "../../auth/revocation-list.ts";
 import type { Revocation } from "../../auth/revocation-list.ts";
 import type { Revoker } from "../../auth/revoker.ts";
-import type { LogLine } from "../../base/monitoring/log.ts";
 import { appendEdit } from "../../documents/append-edit.ts";
+import type { Kernel } from "../../documents/kernel.ts";
 import { continuedId } from "../../documents/own-clients.ts";
-import type { DocumentReader } from "../../documents/reader.ts";
-import type { Writer } from "../../documents/writer.ts";
 import type { Output } from "../../engine/loop.ts";
-import type { ServedNames } from "../../scopes/served-names.ts";
 import type { Authentication } from "../../sessions/authentication.ts";
-import type { SqliteStore } from "../../store/sqlite-store.ts";
 import { Quota } from "./quota.ts";
 import { RECORDS_ROOT, checkRevocation, dayOf, isPermanent, readRecords, withoutSuperseded } from "./records.ts";
 import { RevocationCopy } from "./revocation-copy.ts";
 import type { Copied } from "./revocation-copy.ts";
 
-export interface RevocationsParts {
-  readonly store: SqliteStore;
-  readonly reader: DocumentReader;
-  readonly log: (line: LogLine) => void;
-  readonly writer: Writer;
-  readonly names: ServedNames;
+export interface RevocationsParts extends Pick<Kernel, "store" | "reader" | "log" | "writer" | "names"> {
   /** Undefined if authentication is off. The peer can still write records for the others. */
   readonly authentication: Authentication | undefined;
 }

@@ -1,16 +1,16 @@
 /** Wires the `store` hook, runs its consumer group while the peer is a writer, and implements `flush` and `reset`. */
 import { abortWith } from "@yarrow/client/wire";
 import { YarrowError } from "@yarrow/protocol";
-import type { Replica } from "@yarrow/replica";
+import type { Fact } from "@yarrow/replica";
 import type { ConsumeHandler, Consumer, FlushOptions } from "../../api/consumers.ts";
 import type { ResetResult } from "../../api/load.ts";
 import { NameLocks } from "../../base/concurrency/name-locks.ts";
 import { performance } from "../../base/time/performance.ts";
 import { unlessAborted } from "../../base/concurrency/unless-aborted.ts";
 import type { DeletingCall, RowEvidence } from "../../companions/row-marks.ts";
+import type { Kernel } from "../../documents/kernel.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import { TIMER_MS_MAX } from "../../engine/loop.ts";
-import type { TaskRunner } from "../../engine/tasks.ts";
 import { CONSUMER_FLUSH_MS } from "../consumers/consumer-limits.ts";
 import { isRefusal } from "../loading/hook-calls.ts";
 import type { LoadHook, Storing } from "../loading/hook-calls.ts";
@@ -23,16 +23,16 @@ import { RowMemory } from "./row-memory.ts";
 import { RowWriter, notStored } from "./row-writer.ts";
 import type { RowWriterParts } from "./row-writer.ts";
 import { watchOf } from "./silence-watch.ts";
+import type { Consumers } from "../consumers/consumers.ts";
 
 export interface PeerRowsParts
-  extends Pick<RowKeeperParts, "store" | "writer" | "versions" | "onBehind" | "closing">, Omit<RowWriterParts, "hook"> {
+  extends
+    Pick<Kernel, "tasks" | "replica" | "clock" | "isFollower">,
+    Pick<RowKeeperParts, "store" | "writer" | "versions" | "onBehind" | "closing">,
+    Omit<RowWriterParts, "hook"> {
   readonly hook: LoadHook;
   readonly loading: Loader;
-  readonly tasks: TaskRunner;
-  readonly replica: Pick<Replica, "notYet" | "status">;
-  readonly clock: () => number;
-  readonly isFollower: () => boolean;
-  readonly joinGroup: (handler: ConsumeHandler, hasOwnWork: (name: string) => boolean) => Promise<Consumer>;
+  readonly consumers: Pick<Consumers, "consumeForStore">;
 }
 
 export class PeerRows {
@@ -76,15 +76,22 @@ export class PeerRows {
 
   /** Joins or leaves the group. Call it at the start, and whenever the role has changed. */
   followRole(): Promise<void> {
-    const { hook, isFollower, joinGroup } = this.#parts;
+    const { hook, isFollower, consumers } = this.#parts;
     return this.#roleChanges.hold("", undefined, async () => {
       if (hook.store !== undefined && !isFollower())
-        this.#consumer ??= await joinGroup(this.#handle, (name) => this.#keeper.mayHaveStoredLate(name));
+        this.#consumer ??= await consumers.consumeForStore(this.#handle, (name) =>
+          this.#keeper.mayHaveStoredLate(name),
+        );
       else {
         await this.#consumer?.stop();
         this.#consumer = undefined;
       }
     });
+  }
+
+  observe(fact: Fact): void {
+    // Only a peer that is closing fails to join.
+    if (fact.kind === "role") this.followRole().catch(() => undefined);
   }
 
   /** See `Peer.flush`. The group's delivery names the editors, and the second pass proves that the row has the state. */

@@ -13,6 +13,7 @@ import { atMost } from "../../base/concurrency/at-most.ts";
 import { messageOf } from "../../base/errors/error-message.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
 import { isAbsenceRecorded } from "../../companions/row-marks.ts";
+import type { Kernel } from "../../documents/kernel.ts";
 import { isRefusal } from "../loading/hook-calls.ts";
 import type { FirstLoad, Storing } from "../loading/hook-calls.ts";
 import { RELOAD_WAIT_MS, STORE_TRIES_MAX } from "../loading/load-limits.ts";
@@ -27,11 +28,9 @@ import { applyRow, keepRow, noContent } from "./row-rewrites.ts";
 import { notStored } from "./row-writer.ts";
 import type { RowWriter } from "./row-writer.ts";
 
-export interface RowKeeperParts extends RowParts {
+export interface RowKeeperParts extends Pick<Kernel, "closing">, RowParts {
   /** Has the consumer group store the document. */
   readonly onBehind: (name: string) => void;
-  /** Aborts when the peer closes. */
-  readonly closing: AbortSignal;
 }
 
 interface Store extends Occasion {

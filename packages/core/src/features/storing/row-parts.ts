@@ -1,18 +1,14 @@
 /** What the modules of this folder share. */
 import type { Incarnation } from "@yarrow/protocol";
-import type { LogLine } from "../../base/monitoring/log.ts";
-import type { Writer } from "../../documents/writer.ts";
+import type { Kernel } from "../../documents/kernel.ts";
 import type { RunTask } from "../../engine/tasks.ts";
-import type { SqliteStore } from "../../store/sqlite-store.ts";
 import type { Loading } from "../loading/reloader.ts";
 import type { PeerVersions } from "../versions/peer-versions.ts";
 import type { RowMemory } from "./row-memory.ts";
 import type { TASKS } from "./row-tasks.ts";
 import type { RowWriter } from "./row-writer.ts";
 
-export interface RowParts extends Loading {
-  readonly store: SqliteStore;
-  readonly writer: Writer;
+export interface RowParts extends Pick<Kernel, "store" | "writer" | "log">, Loading {
   readonly versions: PeerVersions;
   readonly run: RunTask<typeof TASKS>;
   readonly memory: RowMemory;
@@ -21,7 +17,6 @@ export interface RowParts extends Loading {
   readonly incarnationOf: (name: string) => Incarnation;
   /** The open links to other peers. */
   readonly countLinks: () => number;
-  readonly log: (line: LogLine) => void;
 }
 
 /** The reason for which a document is stored. */

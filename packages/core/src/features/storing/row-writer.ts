@@ -3,13 +3,11 @@ import { inspect } from "node:util";
 import { YarrowError } from "@yarrow/protocol";
 import type { ContentFormat, ContentFormats, ReadOptions } from "../../api/content.ts";
 import type { Revision, Store, StoreDeletion, StoreRequest } from "../../api/load.ts";
-import type { Counters } from "../../base/monitoring/counters.ts";
 import { HookErrors, hookErrorMessage } from "../../base/monitoring/hook-errors.ts";
-import type { LogLine } from "../../base/monitoring/log.ts";
 import { unlessAborted } from "../../base/concurrency/unless-aborted.ts";
 import { EMPTY_UPDATE } from "../../documents/writer.ts";
-import type { SqliteStore } from "../../store/sqlite-store.ts";
 import { checkOptionNames } from "../../base/errors/known-options.ts";
+import type { Kernel } from "../../documents/kernel.ts";
 import { checkReadOptions } from "../content/options.ts";
 import { contentOf } from "../content/peer-content.ts";
 import type { PeerContent } from "../content/peer-content.ts";
@@ -19,12 +17,9 @@ import type { Row } from "../loading/row.ts";
 import { rememberStored } from "../loading/stored-states.ts";
 import type { Occasion } from "./row-parts.ts";
 
-export interface RowWriterParts {
+export interface RowWriterParts extends Pick<Kernel, "store" | "counters" | "log"> {
   readonly hook: Store;
-  readonly store: SqliteStore;
   readonly content: PeerContent;
-  readonly counters: Pick<Counters, "hookFailures">;
-  readonly log: (line: LogLine) => void;
 }
 
 export class RowWriter {

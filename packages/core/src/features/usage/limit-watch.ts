@@ -9,18 +9,14 @@
  *    size. The pause between such compactions doubles while it stays close.
  */
 import { isReservedName } from "@yarrow/replica";
-import type { Compacted, Fact, Replica } from "@yarrow/replica";
+import type { Compacted, Fact } from "@yarrow/replica";
 import { clearTimeout, nextTurn, setTimeout } from "../../base/time/background.ts";
 import { messageOf } from "../../base/errors/error-message.ts";
-import type { LogLine } from "../../base/monitoring/log.ts";
 import { performance } from "../../base/time/performance.ts";
-import type { Problems } from "../../base/monitoring/problems.ts";
 import { COMPANION_PREFIX, familyOf } from "../../companions/names.ts";
-import type { Requests } from "../../engine/requests.ts";
-import type { ServedNames } from "../../scopes/served-names.ts";
-import type { SqliteStore } from "../../store/sqlite-store.ts";
 import { bytesAbove, Gauge } from "./gauge.ts";
 import { TOMBSTONE_HINT } from "../../base/errors/tombstone-hint.ts";
+import type { Kernel } from "../../documents/kernel.ts";
 import type { LimitUsage, Measurement, SizeChange } from "./gauge.ts";
 
 /** A document that uses this share of a limit is a problem in the status. */
@@ -44,14 +40,7 @@ const RELIEVED_SHARE = 0.7;
 /** Documents that the problem names. */
 const NAMED_MAX = 3;
 
-export interface LimitWatchParts {
-  readonly store: SqliteStore;
-  readonly replica: Replica;
-  readonly requests: Requests;
-  readonly names: ServedNames;
-  readonly problems: Problems;
-  readonly log: (line: LogLine) => void;
-}
+export type LimitWatchParts = Pick<Kernel, "store" | "replica" | "requests" | "names" | "problems" | "log">;
 
 interface Watched {
   /** The prefix of its companions' names. */

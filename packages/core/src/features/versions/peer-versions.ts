@@ -5,7 +5,6 @@
 import { createHash, randomBytes } from "node:crypto";
 import { YarrowError, isAlive } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
-import type { Store } from "@yarrow/replica";
 import { TOMBSTONE_HINT } from "../../base/errors/tombstone-hint.ts";
 import type { AuthorsOptions, DocumentAuthors } from "../../api/authors.ts";
 import type { PastDocument, PastOptions, RevertOptions, RevertResult } from "../../api/history.ts";
@@ -15,8 +14,7 @@ import { VERSION_BYTES_MAX, VERSION_LABEL_MAX } from "../../base/limits.ts";
 import { eraOf } from "../../companions/names.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import { EMPTY_STATE } from "../../documents/writer.ts";
-import type { Writer } from "../../documents/writer.ts";
-import type { RunTask, TaskRunner } from "../../engine/tasks.ts";
+import type { RunTask } from "../../engine/tasks.ts";
 import { DETAIL } from "../../documents/describe.ts";
 import type { Wanted } from "../../engine/aspects.ts";
 import type { DescribedPast, PastAspect, PeerHistory } from "../history/peer-history.ts";
@@ -34,15 +32,11 @@ import { removalOf } from "./removal.ts";
 import type { CapturedVersion, TASKS } from "./version-tasks.ts";
 import type { Acting } from "../../documents/actor.ts";
 import { asOperator } from "../../documents/actor.ts";
+import type { Kernel } from "../../documents/kernel.ts";
 
-export interface PeerVersionsParts {
-  readonly tasks: TaskRunner;
-  readonly store: Store;
-  readonly writer: Writer;
-  readonly committed: () => Promise<void>;
+export interface PeerVersionsParts extends Pick<Kernel, "tasks" | "store" | "writer" | "committed" | "assertOpen"> {
   readonly history: PeerHistory;
-  readonly recorder: AuthorRecorder;
-  readonly assertOpen: () => void;
+  readonly authors: AuthorRecorder;
 }
 
 export class PeerVersions {
@@ -168,12 +162,12 @@ export class PeerVersions {
 
   async authors(name: string, { root, since, version }: AuthorsOptions = {}): Promise<DocumentAuthors> {
     this.#check(name);
-    return this.#run("authors", name, { root, since, version }, this.#parts.recorder.through);
+    return this.#run("authors", name, { root, since, version }, this.#parts.authors.through);
   }
 
   async authorsJson(name: string, { root, since, version }: AuthorsOptions): Promise<Uint8Array> {
     this.#check(name);
-    return this.#run("authorsJson", name, { root, since, version }, this.#parts.recorder.through);
+    return this.#run("authorsJson", name, { root, since, version }, this.#parts.authors.through);
   }
 
   #check(name: string): void {

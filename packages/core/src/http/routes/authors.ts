@@ -37,7 +37,7 @@ export const authorRoutes = {
       runs: list(run),
       fields: list(field).describe("The values in maps and arrays. Absent if there are too many to list.").optional(),
     }),
-    handle: async ({ versions, name, query }) =>
-      new Reply(200, { "content-type": "application/json" }, await versions.authorsJson(name, query)),
+    handle: async ({ features, name, query }) =>
+      new Reply(200, { "content-type": "application/json" }, await features.versions.authorsJson(name, query)),
   }),
 };

@@ -172,7 +172,8 @@ function pullOf(context: Context<PullRequest & { readonly copies?: Copies["copie
 }
 
 async function* answer(context: Context, request: Pull): AsyncGenerator<PullLine & { fates?: CopyFates }> {
-  const { collections, records, feed, devices, names, cursors, log, caller, signal } = context;
+  const { feed, devices, names, cursors, log, caller, signal } = context;
+  const { collections, records } = context.features;
   const { prefix = "" } = context.query;
   const turns = new Turns(devices, { prefix, user: caller.user }, signal);
   try {
@@ -201,7 +202,7 @@ async function push(context: Context<{ readonly writes: readonly Write[] }>): Pr
     writes.map(({ name }) => name),
   );
   assertReady(context);
-  context.collections.writer.check(prefix);
+  context.kernel.writer.check(prefix);
   const results = new Map<Write, WriteResult>();
   const changed = new Set<string>();
   const saveInOrder = async (own: readonly Write[]): Promise<void> => {
@@ -223,7 +224,7 @@ async function push(context: Context<{ readonly writes: readonly Write[] }>): Pr
     changed.delete(name);
   };
   const reading = { log: context.log, pause: nextTurn, onFailure };
-  for await (const batch of readRecords(context.collections, changed, states, reading)) {
+  for await (const batch of readRecords(context.features.collections, changed, states, reading)) {
     records.push(...batch);
     bytes += batch.reduce((sum, one) => sum + contentLength(one), 0);
     if (bytes < PUSH_RESPONSE_BYTES) continue;
@@ -231,20 +232,21 @@ async function push(context: Context<{ readonly writes: readonly Write[] }>): Pr
     for (const one of writes) if (changed.has(one.name)) results.delete(one);
     break;
   }
-  await context.collections.synced();
-  const cluster = clusterTag(context.collections.store);
+  await context.kernel.synced();
+  const cluster = clusterTag(context.kernel.store);
   return { results: writes.map((one) => results.get(one) ?? { outcome: "skipped" }), records, cluster };
 }
 
 /** A grant for a prefix vouches only for reading, so each name is authorized by itself. */
 async function save(context: Context, one: Write): Promise<WriteResult> {
-  const { collections, demand, names, principal: user, signal } = context;
+  const { kernel, demand, names, principal: user, signal } = context;
+  const { collections, loader } = context.features;
   const { name } = one;
   context.enter(OTHER_OPERATIONS.edit, name);
   const by = actorOf(await demand(one.delete ? "manage" : "write", { name }), user);
-  await collections.synced();
+  await kernel.synced();
   const isRefill = admitRefill(collections, context.query.prefix ?? "", one);
-  await context.load?.(name, signal, true);
+  await loader?.loadToEdit(name, signal);
   const may = (right: "write" | "manage", other: string): Promise<typeof right | false> =>
     demand(right, { name: other }).then(
       (caller) => actorOf(caller, user).access,
@@ -277,14 +279,15 @@ function failureOf({ caller, signal, log }: Context, error: unknown): WriteResul
 }
 
 /** A peer in its initial sync lacks most records, and devices would upload them. */
-function assertReady({ collections, names, query: { prefix = "" } }: Context): void {
+function assertReady({ kernel, names, query: { prefix = "" } }: Context): void {
   if (names.excludes(prefix)) throw names.refusal(prefix);
-  const reason = collections.replica.notYet();
+  const reason = kernel.replica.notYet();
   if (reason !== undefined) throw new HttpError(503, reason, { "retry-after": "1" });
 }
 
 /** A collection has one such request open at a time. */
-function countSession({ collections: { users }, caller: { user }, signal }: Context): void {
+function countSession({ features, caller: { user }, signal }: Context): void {
+  const { users } = features.collections;
   if (users === undefined || user === undefined) return;
   signal.throwIfAborted();
   const refusal = users.refuseSession({ user, access: "read" }, "");

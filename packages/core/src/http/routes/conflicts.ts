@@ -74,11 +74,11 @@ export const conflictRoutes = {
       unreadable,
       roots: roots.describe("With `preview`. They are read as with `formatting=true`.").optional(),
     }),
-    handle: async ({ peer, conflicts, name, caller, query: { preview } }) => {
+    handle: async ({ peer, features, name, caller, query: { preview } }) => {
       const found = await peer.conflicts({ name });
       const listing = { conflicts: shownTo(caller, found), ...ifAny(found.unreadable) };
       if (preview === undefined) return listing;
-      return objectReply({ ...listing, roots: rootsJson(await conflicts.preview(name, preview)) });
+      return objectReply({ ...listing, roots: rootsJson(await features.conflicts.preview(name, preview)) });
     },
   }),
 
@@ -122,14 +122,14 @@ export const conflictRoutes = {
     result: z.object({ restored: z.literal(true) }),
     kind: "long",
     handle: async (context) => {
-      const { peer, conflicts, caller, name, expects, by, principal, signal } = context;
+      const { peer, features, caller, name, expects, by, principal, signal } = context;
       const { conflict: id, ...options } = context.query;
       const found = await find(context, id);
-      if (found === undefined && !conflicts.isClosedRival(name, id, caller)) throw conflictNotFound(name, id);
+      if (found === undefined && !features.conflicts.isClosedRival(name, id, caller)) throw conflictNotFound(name, id);
       checkExpectation(expects, peer, name);
       // The request is small, but it writes the content again.
       context.countBytes(Buffer.byteLength(found?.word?.text ?? found?.text ?? ""));
-      await conflicts.restore(name, id, { ...options, expects, by, principal, signal }, caller);
+      await features.conflicts.restore(name, id, { ...options, expects, by, principal, signal }, caller);
       return { restored: true as const };
     },
   }),
@@ -150,9 +150,9 @@ export const conflictRoutes = {
       unreadable,
     }),
     kind: "long",
-    handle: async ({ conflicts, caller, demand, query, signal }) => {
+    handle: async ({ features, caller, demand, query, signal }) => {
       const refusals: unknown[] = [];
-      const { dismissed, unreadable: skipped } = await conflicts.dismissReadable(query, caller, (name) => {
+      const { dismissed, unreadable: skipped } = await features.conflicts.dismissReadable(query, caller, (name) => {
         signal.throwIfAborted();
         return demand("write", { name }).catch((error: unknown) => {
           if (errorReply(error).status !== 403) throw error;

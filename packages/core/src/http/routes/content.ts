@@ -142,12 +142,20 @@ function write(
   context: RouteContext<Omit<PutQuery, "format">, RawBody>,
   format: SourceOptions["format"],
 ): Promise<WriteResult> {
-  const { content, name, body, query, expects, signal, by, principal } = context;
+  const { features, name, body, query, expects, signal, by, principal } = context;
   if (query.base !== undefined) checkBase(context, query.base);
   const source = bodyText(body);
   if (JSON_FORMATS.has(format)) refuseOwnDescription(name, source);
   const wantsTransition = context.caller.history !== false;
-  return content.writeSource(name, source, { ...query, format, expects, signal, by, principal, wantsTransition });
+  return features.content.writeSource(name, source, {
+    ...query,
+    format,
+    expects,
+    signal,
+    by,
+    principal,
+    wantsTransition,
+  });
 }
 
 /** A read as JSON describes the whole document, but a write sets one root, whose content the description would replace. */

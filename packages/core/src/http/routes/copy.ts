@@ -24,7 +24,8 @@ export const copyRoutes = {
       principal: text().describe("The author to record. Ignored for authenticated users.").optional(),
     },
     result,
-    handle: async (context) => context.copier.copy(context.name, context.query.to, await authorizeTarget(context)),
+    handle: async (context) =>
+      context.features.copier.copy(context.name, context.query.to, await authorizeTarget(context)),
   }),
 
   "POST /rename/{name}": route({
@@ -34,7 +35,7 @@ export const copyRoutes = {
     query: target,
     result,
     handle: async (context) =>
-      context.rename(context.name, context.query.to, {
+      context.features.deletions.rename(context.name, context.query.to, {
         ...(await authorizeTarget(context, true)),
         sourceBy: context.by,
       }),
@@ -52,8 +53,8 @@ async function authorizeTarget(
   // Otherwise a user could move a document to a name whose history they may read.
   if (movesHistory && caller.history === false && atTarget.history !== false) throw refuseHistory();
   names.checkTarget(query.to);
-  await context.earlierDeletions([query.to]);
-  await context.load?.(query.to, signal);
+  await context.features.deletions.earlier([query.to]);
+  await context.features.loader?.load(query.to, signal);
   const by = actorOf(atTarget, principal);
   return { by, copies: query.copies, timeoutMs: query.timeoutMs, principal, expects, signal, onWrite: countBytes };
 }

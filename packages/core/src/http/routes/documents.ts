@@ -30,6 +30,7 @@ import {
   putContent,
   putQuery,
 } from "./content.ts";
+import { importUpdate } from "../../documents/import-update.ts";
 
 interface ChosenRoot {
   readonly root?: string | undefined;
@@ -87,6 +88,9 @@ const writing = {
   timeoutMs,
 };
 
+/** An update with new edits of several Yjs clients is stored without its user, who cannot have written all of it. */
+const MIXED_SENDER = { client: undefined, isSync: false };
+
 export const documentRoutes = {
   "GET /documents/{name}": route({
     summary: "Read a document as JSON, text, Markdown, ProseMirror JSON, a Quill Delta or a Yjs update",
@@ -101,16 +105,16 @@ export const documentRoutes = {
     result: shown,
     otherTypes: [TEXT, MARKDOWN, UPDATE],
     handle: async (context) => {
-      const { show, name, query, headers } = context;
+      const { kernel, name, query, headers } = context;
       const { format = "json", root, kind, formatting } = query;
       if (isRichFormat(format)) {
-        const rendered = await context.content.render(name, undefined, { root, format });
+        const rendered = await context.features.content.render(name, undefined, { root, format });
         return contentReply({ ...rendered, base: issueBase(context, rendered.base) });
       }
       const as = root !== undefined && kind !== undefined ? { root, kind } : undefined;
       const read = async <Some extends Aspect>(...aspects: readonly Some[]): Promise<Described<Some>> => {
         let base: string | undefined;
-        const detail = await show(name, { aspects, as, formatting }, () => (base = currentBase(context)));
+        const detail = await kernel.show(name, { aspects, as, formatting }, () => (base = currentBase(context)));
         if (detail === undefined || (detail.state === "deleted" && format !== "json")) throw notFound(name);
         headers["etag"] = etagOf(detail);
         if (detail.incomplete) headers[INCOMPLETE_HEADER] = "true";
@@ -146,10 +150,16 @@ export const documentRoutes = {
       pending: z.number().describe("The bytes of the document that wait for missing updates, if any do.").optional(),
     }),
     handle: async (context) => {
-      const { body, mergeUpdate, name, query, expects, signal, by, principal } = context;
+      const { kernel, body, name, query, expects, signal, by, principal } = context;
       if (body.type === TEXT) return writePlain(context, "append", `${bodyText(body)}\n`);
-      const token = await mergeUpdate(name, body.bytes, { ...query, expects, signal, by, principal });
-      const pending = pendingBytesOf(context.collections.store, name);
+      const token = await importUpdate(
+        kernel,
+        name,
+        body.bytes,
+        { ...query, expects, signal, by, principal },
+        MIXED_SENDER,
+      );
+      const pending = pendingBytesOf(kernel.store, name);
       return { token, others: [], ...(pending > 0 && { pending }) };
     },
   }),
@@ -172,9 +182,9 @@ export const documentRoutes = {
     conditional: true,
     query: { copies: putQuery.copies, timeoutMs },
     result: z.object({ deleted: z.boolean().describe("False if the document did not exist.") }),
-    handle: async ({ deleteDocument, collections, name, by, expects, query, signal }) => {
-      const deleted = await deleteDocument(name, by, expects);
-      await collections.writer.awaitCopies(name, { ...query, signal });
+    handle: async ({ kernel, features, name, by, expects, query, signal }) => {
+      const deleted = await features.deletions.delete(name, by, expects);
+      await kernel.writer.awaitCopies(name, { ...query, signal });
       return { deleted };
     },
   }),
@@ -267,10 +277,10 @@ async function writePlain(
   format: "text" | "append",
   source: string,
 ): Promise<{ token: string; others: string[]; root?: string; content?: unknown }> {
-  const { content, name, query, expects, signal, by, principal } = context;
+  const { features, name, query, expects, signal, by, principal } = context;
   const { root, others } = await rootFor(context, format);
   const options = { ...query, root, format, isPlain: true, expects, signal, by, principal };
-  const { token, content: preview } = await content.writeSource(name, source, options);
+  const { token, content: preview } = await features.content.writeSource(name, source, options);
   return { token, others, ...(format === "append" && { root }), ...(preview !== undefined && { content: preview }) };
 }
 
@@ -279,13 +289,13 @@ async function writePlain(
  * ones.
  */
 async function rootFor(
-  { show, name, query }: RouteContext<ChosenRoot, unknown>,
+  { kernel, name, query }: RouteContext<ChosenRoot, unknown>,
   format: "text" | "append",
 ): Promise<{
   readonly root: string;
   readonly others: string[];
 }> {
-  const { kinds: found = {} } = (await show(name, { aspects: ["kinds"] }).catch(ignoreLoss)) ?? {};
+  const { kinds: found = {} } = (await kernel.show(name, { aspects: ["kinds"] }).catch(ignoreLoss)) ?? {};
   const names = Object.keys(found);
   const kindOf = (one: string): RootContent["kind"] => (Object.hasOwn(found, one) ? found[one] : undefined) ?? "text";
   const root = query.root ?? (format === "append" ? appendRoot(names, kindOf) : (onlyRoot(names) ?? DEFAULT_ROOT));

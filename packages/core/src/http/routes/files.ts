@@ -64,7 +64,7 @@ export const fileRoutes = {
     responseHeaders: COPY_HEADERS,
     handle: async (context) => {
       const { name, query, body, headers, signal } = context;
-      const files = await context.files();
+      const files = await context.features.files.load();
       const target = await files.prepare(name, { ...additionOf(context), type: body.type });
       Object.assign(headers, copyHeaders(context, files));
       return asJson(await files.receive(target, body.chunks, { bytes: query.bytes, signal }));
@@ -84,7 +84,7 @@ export const fileRoutes = {
     responseHeaders: COPY_HEADERS,
     handle: async (context) => {
       const { name, query, caller } = context;
-      const files = await context.files();
+      const files = await context.features.files.load();
       if (query.file === undefined) {
         const all = await files.list(name, query);
         return { files: all.flatMap((one) => shownTo(caller, one) ?? []).map(({ info }) => asJson(info)) };
@@ -109,7 +109,7 @@ export const fileRoutes = {
     result: z.object({ removed: z.boolean().describe("False if there was no such file.") }),
     handle: async (context) => {
       const { name, query, caller } = context;
-      const files = await context.files();
+      const files = await context.features.files.load();
       return { removed: await files.remove(name, shownTo(caller, await files.find(name, query.file, query))) };
     },
   }),
@@ -125,11 +125,11 @@ export function additionOf({
 
 /** What a device stores with its copy of a file, to ask later whether that has ended. */
 export function copyHeaders(
-  { name, collections }: RouteContext<unknown, unknown>,
+  { name, kernel }: RouteContext<unknown, unknown>,
   { cluster }: PeerFiles,
   downloaded?: FoundFile,
 ): Record<string, string> {
-  return { "yarrow-cluster": cluster, "yarrow-stamp": stampOf(collections.store, name, downloaded) };
+  return { "yarrow-cluster": cluster, "yarrow-stamp": stampOf(kernel.store, name, downloaded) };
 }
 
 function shownTo(caller: Caller, found: FoundFile | undefined): FoundFile | undefined {

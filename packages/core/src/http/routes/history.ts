@@ -66,19 +66,21 @@ export const historyRoutes = {
       whole: z.boolean().describe("False if content is missing because log rows were damaged."),
       update: z.base64(),
     }),
-    handle: async ({ history, versions, content, name, query: { format, root, kind, formatting, ...when } }) => {
+    handle: async ({ features, name, query: { format, root, kind, formatting, ...when } }) => {
       const as = root !== undefined && kind !== undefined ? { root, kind } : undefined;
       const target = targetOf(when);
       const read = <Some extends PastAspect>(...aspects: readonly Some[]): Promise<DescribedPast<Some>> =>
         typeof target === "string"
-          ? versions.show(name, target, { aspects, as, formatting })
-          : history.show(name, target, { aspects, as, formatting });
+          ? features.versions.show(name, target, { aspects, as, formatting })
+          : features.history.show(name, target, { aspects, as, formatting });
       if (isRichFormat(format))
-        return contentReply(await content.renderPast(await read("update"), { ...when, root, format }));
+        return contentReply(await features.content.renderPast(await read("update"), { ...when, root, format }));
       if (format === "text") {
         const past = await read("roots", "update");
         const hasRoot = Object.keys(past.roots).some((each) => each === (root ?? each));
-        const body = hasRoot ? textOf(past, root) : (await content.renderPast(past, { ...when, root, format })).text;
+        const body = hasRoot
+          ? textOf(past, root)
+          : (await features.content.renderPast(past, { ...when, root, format })).text;
         return new Reply(200, { "content-type": `${TEXT}; charset=utf-8`, "x-content-type-options": "nosniff" }, body);
       }
       const past = await read(...DETAIL);
@@ -116,8 +118,8 @@ export const historyRoutes = {
         since: sometime.describe("The start of the history window, or null if no history has expired."),
       })
       .nullable(),
-    handle: async ({ history, name, query }) => {
-      const found = await history.history(name, query);
+    handle: async ({ features, name, query }) => {
+      const found = await features.history.history(name, query);
       if (found === undefined) return null;
       const { entries, next, since } = found;
       return {
@@ -151,10 +153,12 @@ export const historyRoutes = {
       recreated: z.boolean().describe("True if the document had been deleted."),
     }),
     kind: "long",
-    handle: ({ history, restoreVersion, name, query, by, principal, expects, signal }) => {
+    handle: ({ features, name, query, by, principal, expects, signal }) => {
       const target = targetOf(query);
       const options = { copies: query.copies, timeoutMs: query.timeoutMs, by, principal, expects, signal };
-      return typeof target === "string" ? restoreVersion(name, target, options) : history.revert(name, target, options);
+      return typeof target === "string"
+        ? features.conflicts.restoreVersion(name, target, options)
+        : features.history.revert(name, target, options);
     },
   }),
 };

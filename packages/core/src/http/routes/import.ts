@@ -52,14 +52,15 @@ export const importRoutes = {
       outcome: z.enum(["merged", "superseded"]).describe("superseded: this state has since been deleted here."),
     }),
     handle: async (context) => {
-      const { importState, records, name, query, caller, by, demand, signal } = context;
+      const { kernel, features, name, query, caller, by, demand, signal } = context;
       const { content = "", fence = [], ...rest } = context.body;
       // Companions name authors, and users may write only under their own name.
       const isReserved = rest.companion !== undefined || rest.incarnation > USER_INCARNATION_MAX;
       if (isReserved && caller.user !== undefined) await demand("operate", { name });
       // A rule must see the content that the application has.
-      if (caller.user !== undefined && records.writer.hasRule(name)) await context.load?.(name, signal);
-      return importState(name, { ...rest, fence, update: Buffer.from(content, "base64") }, { ...query, by, signal });
+      if (caller.user !== undefined && kernel.writer.hasRule(name)) await features.loader?.load(name, signal);
+      const state = { ...rest, fence, update: Buffer.from(content, "base64") };
+      return features.moves.importState(name, state, { ...query, by, signal });
     },
   }),
 
@@ -90,12 +91,12 @@ export const importRoutes = {
         .optional(),
       joinsLines: z.boolean().describe("Whether a line end inside a paragraph is read as a space."),
     }),
-    handle: ({ content, collections, name, body: file, query, by, principal, signal }) => {
+    handle: ({ kernel, features, name, body: file, query, by, principal, signal }) => {
       // Other peers may know that the name has been used.
-      const reason = collections.replica.notYet();
+      const reason = kernel.replica.notYet();
       if (reason !== undefined)
         throw new YarrowError("YARROW_PEER_BUSY", `${reason}; use another peer, or try again later`);
-      return importMarkdown(content, name, bodyText(file), { ...query, by, principal, signal });
+      return importMarkdown(features.content, name, bodyText(file), { ...query, by, principal, signal });
     },
   }),
 };

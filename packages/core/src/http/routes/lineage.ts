@@ -40,7 +40,7 @@ export const lineageRoutes = {
       const clients = context.query.clients?.split(",").map(Number);
       const { to, pending } = await context.peer.renamedTo(context.name, { clients });
       const [readable = null] = await readableNames(context, to === undefined ? [] : [to]);
-      const { store, replica, clock, synced } = context.collections;
+      const { store, replica, clock, synced } = context.kernel;
       await synced();
       const further = to === undefined ? [] : newNamesOf(store, context.name, clients).names;
       const living = readable === null && replica.mayLag(clock()) ? readAlive(store, context.name) : undefined;

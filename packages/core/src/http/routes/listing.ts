@@ -16,7 +16,8 @@ import { pollChanges } from "../../documents/feed/poll-changes.ts";
 import { Turns } from "../../documents/feed/turns.ts";
 import { isEncrypted } from "../prefix-cursors.ts";
 import { flag, hostRoute, list, prefixScope, route, text, whole } from "../route.ts";
-import type { HostSources, RouteContext, Sources } from "../route.ts";
+import type { RouteContext } from "../route.ts";
+import type { HostSources, Sources } from "../sources.ts";
 import { fingerprint, incarnation, incomplete, state } from "./documents.ts";
 
 const listed = z.object({

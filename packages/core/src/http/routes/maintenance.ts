@@ -116,14 +116,14 @@ export const maintenanceRoutes = {
     body: jsonBody(backupRequest, JSON_BYTES_MAX),
     result: z.looseObject({ offered: z.string().optional() }) as unknown as z.ZodType<Backup>,
     kind: "long",
-    handle: async ({ peer, handOvers, caller, body: { file, seen, toldAs, ...options }, signal, onProgress }) => {
+    handle: async ({ peer, features, caller, body: { file, seen, toldAs, ...options }, signal, onProgress }) => {
       const write = (to: string): Promise<BackupManifest> =>
         peer.backup(to, { ...options, toldAs: file && (toldAs ?? file), signal, onProgress });
       if (file !== undefined && caller.right !== "own")
         throw new HttpError(403, "file can be given only over the control socket; omit it to download the backup");
       if (file !== undefined && (seen === undefined || canWriteTo(seen)))
         return { ...(await write(file)), offered: undefined };
-      const { offered, written } = await handOvers.take(write);
+      const { offered, written } = await features.handOvers.take(write);
       return { ...written, offered };
     },
   }),
@@ -133,8 +133,8 @@ export const maintenanceRoutes = {
     right: "operate",
     result: nothing,
     otherTypes: ["application/octet-stream"],
-    handle: async ({ handOvers, name }) => {
-      const given = await handOvers.give(name);
+    handle: async ({ features, name }) => {
+      const given = await features.handOvers.give(name);
       if (given === undefined) throw new HttpError(404, `no backup ${name} is waiting to be downloaded`);
       const headers = { "content-type": "application/octet-stream", "content-length": String(given.size) };
       return new Reply(200, headers, given.bytes);

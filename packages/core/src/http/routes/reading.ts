@@ -66,10 +66,10 @@ export const readingRoutes = {
       replicaLagMs: z.number().optional(),
       ms: z.number(),
     }),
-    handle: async ({ queries, query, body, caller, signal }) => {
+    handle: async ({ features, query, body, caller, signal }) => {
       const { sql, params, waitFor = query.waitFor, timeoutMs, maxRows } = body;
       const options = { waitFor, timeoutMs: timeoutMs ?? undefined, maxRows: maxRows ?? undefined, signal };
-      const { rows, ...about } = await queries.ask(sql, params, options, caller.history !== false);
+      const { rows, ...about } = await features.queries.ask(sql, params, options, caller.history !== false);
       // Forward the rows unparsed, because parsing megabytes of JSON would block the event loop.
       const head = Buffer.from(`${JSON.stringify(about).slice(0, -1)},"rows":`);
       return new Reply(200, { "content-type": "application/json" }, Buffer.concat([head, rows, Buffer.from("}\n")]));

@@ -183,13 +183,13 @@ export const recordRoutes = {
       ),
     }),
     handle: async (context) => {
-      const { records, body, query, principal, signal } = context;
+      const { features, body, query, principal, signal } = context;
       const hooks = {
         authorize: (name: string, right: Right, base?: string) => authorize(context, name, right, base),
         describe: describer(context),
       };
-      await context.earlierDeletions(namesOf(body.records));
-      const results = await writeEach(records, body.records, {
+      await features.deletions.earlier(namesOf(body.records));
+      const results = await writeEach(features.records, body.records, {
         ...query,
         isImport: query.import,
         principal,
@@ -203,9 +203,9 @@ export const recordRoutes = {
 
 async function replyWithPage(context: RouteContext<unknown, unknown>, request: ListRequest): Promise<Reply> {
   if (request.count) return replyWithCount(context, request);
-  const { peer, records, caller, signal } = context;
+  const { peer, features, caller, signal } = context;
   checkCursor(peer, request);
-  const json = await readPage(records, {
+  const json = await readPage(features.records, {
     ...request,
     limit: request.limit ?? DOCUMENTS_PAGE,
     user: caller.user,
@@ -217,7 +217,7 @@ async function replyWithPage(context: RouteContext<unknown, unknown>, request: L
 
 /** A count examines every match, so it is a request of its own, and no page waits for it. */
 async function replyWithCount(
-  { records, caller: { user }, signal }: RouteContext<unknown, unknown>,
+  { features, caller: { user }, signal }: RouteContext<unknown, unknown>,
   request: ListRequest,
 ): Promise<Reply> {
   const option = (["sort", "fold", "after", "limit"] as const).find((name) => request[name]);
@@ -225,7 +225,11 @@ async function replyWithCount(
     throw new YarrowError("YARROW_CONFIG_INVALID", `count returns no records, and so takes no ${option}`, {
       hint: "Ask for the page and for the count in separate requests.",
     });
-  return jsonReply(200, { records: [], next: null, ...(await countRecords(records, { ...request, user, signal })) });
+  return jsonReply(200, {
+    records: [],
+    next: null,
+    ...(await countRecords(features.records, { ...request, user, signal })),
+  });
 }
 
 function parseWhere(where: string): unknown {

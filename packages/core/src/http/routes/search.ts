@@ -40,7 +40,7 @@ export const searchRoutes = {
       total: z.number().describe("The number of matching documents."),
       unreadable: list(z.string()).describe("Names that were not searched, because their content is lost.").optional(),
     }),
-    handle: ({ queries, query: { q, ...options }, caller, signal }) =>
-      queries.search(q, { ...options, signal }, caller.user),
+    handle: ({ features, query: { q, ...options }, caller, signal }) =>
+      features.queries.search(q, { ...options, signal }, caller.user),
   }),
 };

@@ -33,7 +33,7 @@ export const streamRoutes = {
     body: streamedBody(DOCUMENT_BYTES_MAX, { memoryBytes: 0, tooLarge, isSession: true }),
     result: contentWritten.pick({ token: true, others: true, root: true, changed: true, warnings: true }),
     handle: async (context) => {
-      const { content, name, query, body, expects, signal, by } = context;
+      const { features, name, query, body, expects, signal, by } = context;
       const { find, append = false, format: given, ...rules } = query;
       if (append === (find !== undefined)) throw new HttpError(400, "give either find or append=true");
       const { type, charset } = parseContentType(body.type);
@@ -41,12 +41,14 @@ export const streamRoutes = {
       const appended = given ?? (type === "text/plain" ? "text" : "markdown");
       const format = append ? appended : "replace";
       const options = { ...rules, format, append, expects, signal, by, principal: context.principal } as const;
-      return content.write(name, append ? pieces : { find, replace: pieces }, options).catch((error: unknown) => {
-        const cause = error instanceof YarrowError ? error.cause : error;
-        if (!(cause instanceof HttpError)) throw error;
-        cause.message = `${cause.message.replace(/; nothing was changed$/, "")}; ${TEXT_STAYS}`;
-        throw cause;
-      });
+      return features.content
+        .write(name, append ? pieces : { find, replace: pieces }, options)
+        .catch((error: unknown) => {
+          const cause = error instanceof YarrowError ? error.cause : error;
+          if (!(cause instanceof HttpError)) throw error;
+          cause.message = `${cause.message.replace(/; nothing was changed$/, "")}; ${TEXT_STAYS}`;
+          throw cause;
+        });
     },
   }),
 };

@@ -52,7 +52,7 @@ export const uploadRoutes = {
       const values = parseMetadata(metadata);
       const addition = additionOf(context);
       const filename = addition.filename ?? values.get("filename");
-      const files = await context.files();
+      const files = await context.features.files.load();
       const target = await files.prepare(name, { ...addition, filename, type: values.get("filetype"), bytes });
       const upload = await files.resumable.create({ user: caller.user, target, bytes, metadata }).catch(rethrow);
       return stateReply(201, upload, { ...copyHeaders(context, files), location: uploadLocation(name, upload.key) });
@@ -120,7 +120,7 @@ async function withUpload<Result>(
 ): Promise<Result> {
   const { name, query, caller, headers } = context;
   checkRequest(context);
-  const files = await context.files();
+  const files = await context.features.files.load();
   Object.assign(headers, copyHeaders(context, files));
   return work(files.resumable, { name, key: query.upload, user: caller.user }).catch(rethrow);
 }

@@ -36,8 +36,8 @@ export const versionRoutes = {
     ),
     result: version,
     kind: "long",
-    handle: async ({ versions, name, query, body: { label }, principal, expects, signal, countBytes }) => {
-      const saved = await versions.save(name, { ...query, label, principal, expects, signal });
+    handle: async ({ features, name, query, body: { label }, principal, expects, signal, countBytes }) => {
+      const saved = await features.versions.save(name, { ...query, label, principal, expects, signal });
       // The request is small, but it stores the whole document again.
       countBytes(saved.bytes);
       return versionAsJson(saved);
@@ -49,7 +49,7 @@ export const versionRoutes = {
     right: "read",
     history: () => true,
     result: z.object({ versions: list(version) }),
-    handle: async ({ versions, name }) => ({ versions: (await versions.list(name)).map(versionAsJson) }),
+    handle: async ({ features, name }) => ({ versions: (await features.versions.list(name)).map(versionAsJson) }),
   }),
 
   "DELETE /versions/{name}": route({
@@ -58,7 +58,7 @@ export const versionRoutes = {
     history: () => true,
     query: { version: text().describe("The id of the version.") },
     result: z.object({ removed: z.boolean().describe("False if there was no such version.") }),
-    handle: async ({ versions, name, query }) => ({ removed: await versions.remove(name, query.version) }),
+    handle: async ({ features, name, query }) => ({ removed: await features.versions.remove(name, query.version) }),
   }),
 };
 

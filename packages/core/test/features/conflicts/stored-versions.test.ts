@@ -2,21 +2,18 @@
 import { expect, it, vi } from "vitest";
 import * as Y from "yjs";
 import { keptId, keptWrites } from "../../../src/features/lineage/keep.ts";
-import { Features } from "../../../src/peer/features.ts";
-import { SqliteStore } from "../../../src/store/sqlite-store.ts";
+import { RunningPeer } from "../../../src/peer/peer.ts";
 import { startPeer } from "../../peers.ts";
 import { MARKDOWN, PLAN, contentOf, edit, offlineUser, removeRoof, typing } from "./outage.ts";
 
 it("[CNF8] a version that only its label marks as late typing is listed and restored", async () => {
-  const observed = vi.spyOn(Features.prototype, "observe");
-  const read = vi.spyOn(SqliteStore.prototype, "readDocument");
+  const started = vi.spyOn(RunningPeer.prototype, "start");
   const peer = await startPeer();
   await peer.write("a", PLAN, MARKDOWN);
   const user = await offlineUser(peer);
   user.make(typing(" It leaks."));
   await edit(peer, removeRoof);
-  const { writer } = observed.mock.contexts.at(-1);
-  const store = read.mock.contexts.at(-1);
+  const { writer, store } = started.mock.contexts.at(-1).services.kernel;
   vi.restoreAllMocks();
 
   const id = keptId(1, "late typing");

@@ -28,7 +28,7 @@ export async function changedNames(
   const scout = { ...reader };
   let count = 0;
   do {
-    await feed.synced();
+    await feed.awaitSync();
     const { rows, end, isLast } = feed.nextPage(scout);
     for (const { name, sequence, incarnation } of rows) {
       if (incarnation < incarnationMin) continue;

@@ -3,15 +3,15 @@
  * some edits may exist only in this peer's history: those of a document that another writer has renamed or deleted, and
  * those that a merge has hidden. A follower cannot rescue them, so no peer counts as confirmed unless a writer does.
  */
-import type { Fact, Replica } from "@yarrow/replica";
-import type { DemotionStatus } from "../api/status.ts";
-import { sleep } from "../base/time/background.ts";
-import { atMost } from "../base/concurrency/at-most.ts";
-import { overallState } from "../base/monitoring/demotion-state.ts";
-import type { LogLine } from "../base/monitoring/log.ts";
-import { performance } from "../base/time/performance.ts";
-import type { PeerNames } from "../members/peer-names.ts";
-import type { Features } from "./features.ts";
+import type { Fact } from "@yarrow/replica";
+import type { DemotionStatus } from "../../api/status.ts";
+import { sleep } from "../../base/time/background.ts";
+import { atMost } from "../../base/concurrency/at-most.ts";
+import { overallState } from "../../base/monitoring/demotion-state.ts";
+import { performance } from "../../base/time/performance.ts";
+import type { Kernel } from "../../documents/kernel.ts";
+import type { PeerNames } from "../../members/peer-names.ts";
+import type { PeerConflicts } from "../conflicts/peer-conflicts.ts";
 
 type Verdict = Pick<DemotionStatus["peers"][number], "state" | "detail">;
 
@@ -19,20 +19,18 @@ const POLL_MS = 100;
 const CHECKING: Verdict = { state: "sending", detail: "may lack conflicts, or edits of renamed or deleted documents" };
 const UNSEARCHED = "may lack conflicts, because this peer is still searching for them";
 
-export interface PeerDemotionParts {
-  readonly replica: Replica;
-  readonly features: Pick<Features, "queue" | "conflicts">;
+export interface DemotionParts extends Pick<Kernel, "replica" | "queue" | "log"> {
+  readonly conflicts: PeerConflicts;
   readonly peerNames: PeerNames;
-  readonly options: { readonly log: (line: LogLine) => void };
 }
 
-export class PeerDemotion {
-  readonly #parts: PeerDemotionParts;
+export class Demotion {
+  readonly #parts: DemotionParts;
   /** What the check of the history has made of each confirmation by the engine. */
   readonly #verdicts = new WeakMap<object, Verdict>();
   #isClosed = false;
 
-  constructor(parts: PeerDemotionParts) {
+  constructor(parts: DemotionParts) {
     this.#parts = parts;
   }
 
@@ -69,8 +67,7 @@ export class PeerDemotion {
 
   /** A writer that has the same edits rescues them, and its records take a moment to arrive. */
   async #awaitRescues(): Promise<Verdict> {
-    const { features, replica } = this.#parts;
-    const { queue, conflicts } = features;
+    const { queue, conflicts, replica } = this.#parts;
     const deadline = performance.now() + replica.config.roleDrainMs;
     for (;;) {
       await queue.finish("lineage");
@@ -90,8 +87,7 @@ export class PeerDemotion {
   #logOutcome(): void {
     const { status } = this;
     if (status === undefined || status.state === "sending" || this.#isClosed) return;
-    const { peerNames } = this.#parts;
-    const { log } = this.#parts.options;
+    const { peerNames, log } = this.#parts;
     const peers = status.peers.map(({ peerId, detail }) => `${peerNames.label(peerId)} ${detail ?? "has confirmed"}`);
     const fields = { peers: peers.join("; ") || "none linked" };
     if (status.state === "confirmed") log({ level: "info", message: "the demotion is confirmed", fields });

@@ -1,0 +1,8 @@
+/** Records which user wrote which text. */
+import type { Kernel } from "../../documents/kernel.ts";
+import { AuthorRecorder } from "./author-recorder.ts";
+
+export function createAuthors(kernel: Kernel, isEnabled: boolean): AuthorRecorder {
+  const stateVectorOf = (name: string): Uint8Array => kernel.replica.stateVector(name, kernel.clock());
+  return new AuthorRecorder({ ...kernel, isEnabled, stateVectorOf });
+}
