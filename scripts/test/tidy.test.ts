@@ -135,6 +135,42 @@ describe("layers", () => {
   });
 });
 
+describe("entry files", () => {
+  const core = "packages/core/src";
+
+  test("a feature's other files are private, also their types", () => {
+    const tree = {
+      [`${core}/peer/features.ts`]: 'import "../features/files/index.ts";\nimport "../features/files/upload.ts";',
+      [`${core}/archive/archiver.ts`]: 'import type { Report } from "../backup/progress.ts";',
+      [`${core}/features/moves/move.ts`]: 'export * from "../files/inner/index.ts";',
+    };
+    expectBroken("entry files", tree, [
+      `${core}/peer/features.ts:2 features/files/upload.ts is private: use features/files/index.ts`,
+      `${core}/archive/archiver.ts:1 backup/progress.ts is private: use backup/index.ts`,
+      `${core}/features/moves/move.ts:1 features/files/inner/index.ts is private: use features/files/index.ts`,
+    ]);
+  });
+
+  test("routes, threads, limits, code on demand and the feature itself are allowed", () => {
+    const entries = ["routes", "thread", "limits", "file-limits"].map(
+      (name) => `import "../features/files/${name}.ts";`,
+    );
+    const tree = {
+      [`${core}/http/files.ts`]: [...entries, 'await import("../features/files/upload.ts");'].join("\n"),
+      [`${core}/features/files/inner/part.ts`]: 'import "../upload.ts";',
+    };
+    expectBroken("entry files", tree, []);
+  });
+
+  test("an exception holds until nothing needs it", () => {
+    const excepted = { [`${core}/backup/assert-new.ts`]: "export {};" };
+    expectBroken("entry files", { ...excepted, [`${core}/http/client.ts`]: 'import "../backup/assert-new.ts";' }, []);
+    expectBroken("entry files", excepted, [
+      `${core}/backup/assert-new.ts needs no exception: remove it from scripts/tidy/entry-files.ts`,
+    ]);
+  });
+});
+
 describe("folders", () => {
   test("the folders of core import downwards only, types included", () => {
     const tree = {
@@ -248,6 +284,7 @@ describe("listed paths", () => {
   const repository = readWorkspace(fileURLToPath(new URL("../..", import.meta.url)));
 
   test.each([
+    ["entry-files.ts", "packages/core/src/backup/restore-target.ts"],
     ["folders.ts", "packages/replica/src/gossip/"],
     ["folders.ts", "packages/replica/src/links/role-faults.ts"],
     ["folders.ts", "packages/replica/src/roles.ts"],

@@ -1,5 +1,6 @@
 /** Checks that every path in the tables of the other rules exists. An entry whose file has moved checks nothing. */
 import { BROWSER_SOURCES } from "./browser-level.ts";
+import { PATHS_OF_ENTRY_FILES } from "./entry-files.ts";
 import { PATHS_OF_FOLDERS } from "./folders.ts";
 import { PATHS_OF_LAYERS } from "./layers.ts";
 import { PATHS_OF_OWNERS } from "./owners.ts";
@@ -13,6 +14,7 @@ import type { Rule, Workspace } from "./workspace.ts";
  */
 const LISTS: Readonly<Record<string, readonly string[]>> = {
   "browser-level.ts": BROWSER_SOURCES,
+  "entry-files.ts": PATHS_OF_ENTRY_FILES,
   "folders.ts": PATHS_OF_FOLDERS,
   "layers.ts": PATHS_OF_LAYERS,
   "owners.ts": PATHS_OF_OWNERS,

@@ -1,5 +1,6 @@
 /** The list of house rules, and a function that runs them. Checks that oxlint or knip can make do not belong here. */
 import { errorCodes, spec } from "./documents.ts";
+import { entryFiles } from "./entry-files.ts";
 import { folders } from "./folders.ts";
 import { layers } from "./layers.ts";
 import { links } from "./links.ts";
@@ -13,6 +14,7 @@ import type { Rule, Violation, Workspace } from "./workspace.ts";
 const RULES: readonly { name: string; demand: string; rule: Rule }[] = [
   { name: "layers", demand: "imports between packages only go down", rule: layers },
   { name: "folders", demand: "imports within a package only go down", rule: folders },
+  { name: "entry files", demand: "core reaches a feature only through its entry files", rule: entryFiles },
   { name: "owners", demand: "documents and a device's storage are reached through their owners", rule: owners },
   { name: "one package", demand: "the published package lists every dependency it needs", rule: onePackage },
   { name: "links", demand: "linked headings and named pages exist", rule: links },

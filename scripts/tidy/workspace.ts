@@ -49,6 +49,8 @@ export interface Import {
   /** As written: `./codec.ts`, `@yarrow/core`, `node:fs`. */
   readonly specifier: string;
   readonly line: number;
+  /** Set for an `import()`. */
+  readonly isDynamic?: true;
 }
 
 export interface Workspace {
@@ -113,7 +115,7 @@ export function parseModule(path: string, text: string): Module {
   if (module.dynamicImports.length > 0) {
     visit(program, (node) => {
       const specifier = node.type === "ImportExpression" ? literal(node.source) : undefined;
-      if (specifier !== undefined) imports.push({ specifier, line: lineOf(node.start) });
+      if (specifier !== undefined) imports.push({ specifier, line: lineOf(node.start), isDynamic: true });
     });
   }
   return { path, text, program, imports, lineOf };

@@ -10,8 +10,7 @@ import type { DocumentKey, Incarnation } from "@yarrow/protocol";
 import type { DocumentRow, Store } from "@yarrow/replica";
 import { Cache } from "../base/caches/cache.ts";
 import { readLineage } from "../companions/records.ts";
-import { LineageReader } from "../features/lineage/destinations.ts";
-import { ownIdentity } from "../features/lineage/identity.ts";
+import { LineageReader, ownIdentity } from "../features/lineage/index.ts";
 import type { ArchiveRow } from "./archive-row.ts";
 import type { Erased } from "./erasure-guard.ts";
 

@@ -5,7 +5,7 @@ import type { DocumentRow } from "@yarrow/replica";
 import { LINEAGE_PREFIX } from "../companions/records.ts";
 import type { RecordStore } from "../companions/records.ts";
 import { homeKeyOf } from "../companions/stored-file.ts";
-import { erasedFilesOf } from "../features/lineage/file-owners.ts";
+import { erasedFilesOf } from "../features/lineage/index.ts";
 import type { ArchiveReader } from "./archive-reader.ts";
 import { fold } from "./fold.ts";
 import { readDocuments } from "./read-archive.ts";

@@ -2,12 +2,12 @@
 import { isAlive, YarrowError } from "@yarrow/protocol";
 import type { ClusterId } from "@yarrow/protocol";
 import { compareNames, isReservedName } from "@yarrow/replica";
-import { runInBackupThread } from "../backup/run-backup.ts";
-import type { BackupWatch } from "../backup/run-backup.ts";
+import { runInBackupThread } from "../backup/index.ts";
+import type { BackupWatch } from "../backup/index.ts";
 import { checkOptionNames } from "../base/errors/known-options.ts";
 import { hashClusterName } from "../base/text/cluster-name.ts";
 import type { PastDocumentInfo } from "../api/history.ts";
-import { HistoryGoneError } from "../features/history/history-gone.ts";
+import { HistoryGoneError } from "../features/history/index.ts";
 import { listNames } from "../scopes/combine.ts";
 import { spaceArchiveUrl, spaceNameProblem, spaceOf, UNLISTED } from "../scopes/space-name.ts";
 import { ArchiveReader } from "./archive-reader.ts";

@@ -1,7 +1,7 @@
 /** Reads documents from an archive at a point in time, either all in key order or a single one. */
 import type { DocumentKey } from "@yarrow/protocol";
 import { documentKey } from "@yarrow/replica";
-import { HistoryGoneError } from "../features/history/history-gone.ts";
+import { HistoryGoneError } from "../features/history/index.ts";
 import type { ArchiveReader, KeyRange } from "./archive-reader.ts";
 import { listContents, sourcesAt } from "./contents.ts";
 import type { Contents } from "./contents.ts";

@@ -1,5 +1,5 @@
 /** Archive verification: checks the checksums of every object, and that no object is missing. */
-import type { Report } from "../backup/progress.ts";
+import type { Report } from "../backup/index.ts";
 import { ArchiveReader } from "./archive-reader.ts";
 import { listAbout, readBase } from "./contents.ts";
 import type { Contents, Piece } from "./contents.ts";

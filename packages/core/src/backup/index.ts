@@ -4,6 +4,12 @@ import type { Kernel } from "../documents/kernel.ts";
 import { Backups } from "./backups.ts";
 import type { BackupsParts } from "./backups.ts";
 
+export { HandOvers, canWriteTo } from "./hand-over.ts";
+export type { Report } from "./progress.ts";
+export { backupSlots, errorOf, runInBackupThread } from "./run-backup.ts";
+export type { BackupWatch, ThreadFailure } from "./run-backup.ts";
+export { BACKUPS_KEPT_MAX, BACKUP_EVERY_MS_MIN } from "./schedule.ts";
+
 interface Uses extends Pick<BackupsParts, "schedule" | "ended"> {
   readonly erasures: Erasures;
 }

@@ -8,7 +8,7 @@ import { YarrowError } from "@yarrow/protocol";
 import type { ClusterId, PeerId } from "@yarrow/protocol";
 import { Inspector, writePast } from "@yarrow/replica";
 import type { WrittenPast } from "@yarrow/replica";
-import { HistoryGoneError, formatInstant } from "../features/history/history-gone.ts";
+import { HistoryGoneError, formatInstant } from "../features/history/index.ts";
 import { Connection } from "../store/connections/connection.ts";
 import { writeSignInKeys } from "../members/auth-keys.ts";
 import { openSqliteStore } from "../store/open-store.ts";

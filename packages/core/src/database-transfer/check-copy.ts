@@ -8,11 +8,16 @@ import fs from "node:fs";
 import path from "node:path";
 import Database from "better-sqlite3";
 import type { ClusterId } from "@yarrow/protocol";
-import { checkRows } from "../backup/check-rows.ts";
-import type { Report } from "../backup/progress.ts";
-import { PROJECTION_FILE, PROJECTION_SCHEMA } from "../features/query/projection-schema.ts";
-import { removeProjection, storedVersion } from "../features/query/projection-table.ts";
-import { markUnfilled, readVersion } from "../features/query/text-indexes.ts";
+import { checkRows } from "../backup/thread.ts";
+import type { Report } from "../backup/index.ts";
+import {
+  PROJECTION_FILE,
+  PROJECTION_SCHEMA,
+  markUnfilled,
+  readVersion,
+  removeProjection,
+  storedVersion,
+} from "../features/query/index.ts";
 import { DATABASE_FILE } from "../store/database-file.ts";
 import { unsealId } from "../store/tables/identity-table.ts";
 import { migrate } from "../store/migrations.ts";

@@ -12,7 +12,7 @@ import fs from "node:fs";
 import type { IncomingMessage } from "node:http";
 import path from "node:path";
 import type { WebSocket } from "ws";
-import { runInBackupThread } from "../backup/run-backup.ts";
+import { runInBackupThread } from "../backup/index.ts";
 import type { Delays } from "../base/time/delays.ts";
 import { messageOf } from "../base/errors/error-message.ts";
 import { removeAsync } from "../base/files/held-files.ts";

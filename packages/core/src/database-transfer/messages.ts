@@ -2,7 +2,7 @@
 import type { IncomingMessage } from "node:http";
 import type { ClusterId } from "@yarrow/protocol";
 import { targetOf } from "../base/network/http-messages.ts";
-import { PROJECTION_FILE } from "../features/query/projection-schema.ts";
+import { PROJECTION_FILE } from "../features/query/index.ts";
 import { DATABASE_FILE } from "../store/database-file.ts";
 
 export const TRANSFER_VERSION = 1;

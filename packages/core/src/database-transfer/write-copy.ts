@@ -4,8 +4,8 @@
  */
 import path from "node:path";
 import Database from "better-sqlite3";
-import type { Report } from "../backup/progress.ts";
-import { openAtRest } from "../backup/read-database.ts";
+import type { Report } from "../backup/index.ts";
+import { openAtRest } from "../backup/thread.ts";
 import { createPrivateFile } from "../base/files/private-file.ts";
 import { DATABASE_FILE, databaseFile } from "../store/database-file.ts";
 import { syncSnapshot } from "../store/durability/sync-file.ts";

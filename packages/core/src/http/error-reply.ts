@@ -2,8 +2,8 @@
 import { YarrowError } from "@yarrow/protocol";
 import type { DisputedWord, YarrowErrorCode } from "@yarrow/protocol";
 import { messageOf } from "../base/errors/error-message.ts";
-import { StreamShareError } from "../features/content/stream-budget.ts";
-import { ErasedError } from "../features/files/errors.ts";
+import { StreamShareError } from "../features/content/index.ts";
+import { ErasedError } from "../features/files/index.ts";
 import { Reply } from "./reply.ts";
 import { WriteRefusedError } from "../documents/evicted.ts";
 

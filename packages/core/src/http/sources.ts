@@ -1,7 +1,7 @@
 /** The parts of a peer that route handlers use. */
 import type { RevokeOptions } from "../api/revoke.ts";
 import type { Revoker } from "../auth/revoker.ts";
-import type { HandOvers } from "../backup/hand-over.ts";
+import type { HandOvers } from "../backup/index.ts";
 import type { LogLine } from "../base/monitoring/log.ts";
 import type { Operation } from "../scopes/operations.ts";
 import type { ServedNames } from "../scopes/served-names.ts";
@@ -9,21 +9,21 @@ import type { DocumentCopier } from "../documents/copy.ts";
 import type { ChangeFeed } from "../documents/feed/change-feed.ts";
 import type { WaitingDevices } from "../documents/feed/waiting-devices.ts";
 import type { CursorCipher } from "./prefix-cursors.ts";
-import type { PeerConflicts } from "../features/conflicts/peer-conflicts.ts";
-import type { PeerContent } from "../features/content/peer-content.ts";
+import type { PeerConflicts } from "../features/conflicts/index.ts";
+import type { PeerContent } from "../features/content/index.ts";
 import type { MemberAdmin } from "../members/member-admin.ts";
 import type { Peer } from "../api/peer.ts";
 import type { LagDemand } from "../engine/lag-meter.ts";
 import type { PeerOptions } from "../api/options.ts";
-import type { Queries } from "../features/query/queries.ts";
-import type { PeerHistory } from "../features/history/peer-history.ts";
-import type { PeerVersions } from "../features/versions/peer-versions.ts";
-import type { Usage } from "../features/usage/top-report.ts";
+import type { Queries } from "../features/query/index.ts";
+import type { PeerHistory } from "../features/history/index.ts";
+import type { PeerVersions } from "../features/versions/index.ts";
+import type { Usage } from "../features/usage/index.ts";
 import type { Kernel } from "../documents/kernel.ts";
 import type { Collections } from "../features/collections/index.ts";
 import type { Deletions } from "../features/deletions/index.ts";
 import type { Files } from "../features/files/index.ts";
-import type { Loader } from "../features/loading/loader.ts";
+import type { Loader } from "../features/loading/index.ts";
 import type { Moves } from "../features/moves/index.ts";
 import type { Records } from "../features/records/index.ts";
 

@@ -1,7 +1,7 @@
 /** With the `store` hook, keeps a method that writes to a name behind the deletions of that name that were called earlier. */
 import { unlessAborted } from "../base/concurrency/unless-aborted.ts";
-import { asksToDelete, namesOf } from "../features/records/write-records.ts";
-import type { PeerRows } from "../features/storing/peer-rows.ts";
+import { asksToDelete, namesOf } from "../features/records/index.ts";
+import type { PeerRows } from "../features/storing/index.ts";
 import { OPERATIONS, namesIn, signalIn } from "../scopes/operations.ts";
 import type { Operation } from "../scopes/operations.ts";
 

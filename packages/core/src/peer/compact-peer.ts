@@ -4,7 +4,7 @@ import path from "node:path";
 import type { Compacted } from "@yarrow/replica";
 import type { CompactReport } from "../api/peer.ts";
 import type { PeerContext } from "./peer-context.ts";
-import { PROJECTION_FILE } from "../features/query/projection-schema.ts";
+import { PROJECTION_FILE } from "../features/query/index.ts";
 import type { ShrinkObstacle } from "../store/disk-space/file-shrinker.ts";
 
 const OBSTACLES: Record<ShrinkObstacle | "no room", string> = {

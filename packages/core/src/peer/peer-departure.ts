@@ -12,7 +12,7 @@
 import { YarrowError } from "@yarrow/protocol";
 import { describeNames } from "@yarrow/replica";
 import type { HandedOver } from "@yarrow/replica";
-import type { PeerArchive } from "../archive/peer-archive.ts";
+import type { PeerArchive } from "../archive/index.ts";
 import { sleep } from "../base/time/background.ts";
 import { messageOf } from "../base/errors/error-message.ts";
 import { performance } from "../base/time/performance.ts";

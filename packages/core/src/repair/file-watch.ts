@@ -8,7 +8,7 @@
 import fs from "node:fs";
 import path from "node:path";
 import { StoreCorruptError } from "@yarrow/replica";
-import { backupSlots, runInBackupThread } from "../backup/run-backup.ts";
+import { backupSlots, runInBackupThread } from "../backup/index.ts";
 import type { Delays } from "../base/time/delays.ts";
 import { messageOf } from "../base/errors/error-message.ts";
 import { replaceFile } from "../base/files/private-file.ts";

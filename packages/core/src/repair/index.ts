@@ -6,6 +6,9 @@ import type { FileWatchParts } from "./file-watch.ts";
 import { LossWatch } from "./loss-watch.ts";
 import { RepairWatch } from "./repair-watch.ts";
 
+export { openRepaired } from "./open-repaired.ts";
+export { readRepairRecord } from "./repair-record.ts";
+
 export interface Damage {
   readonly repairs: RepairWatch;
   readonly losses: LossWatch;

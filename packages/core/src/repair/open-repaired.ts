@@ -1,5 +1,5 @@
 /** Opens a peer's store. An error that may mean damage leads to a check of the file, and only a failed check to a repair. */
-import { runInBackupThread } from "../backup/run-backup.ts";
+import { runInBackupThread } from "../backup/index.ts";
 import type { LogLine } from "../base/monitoring/log.ts";
 import { requestRepair } from "../store/damage/damage-mark.ts";
 import { openSqliteStore } from "../store/open-store.ts";

@@ -36,8 +36,8 @@ import {
   refusalByDisk,
 } from "../sessions/rejections.ts";
 import type { Denial, Refusal } from "../sessions/rejections.ts";
-import type { TransferGiver } from "../database-transfer/giver.ts";
-import { DECLINED, readRequest } from "../database-transfer/messages.ts";
+import type { TransferGiver } from "../database-transfer/index.ts";
+import { DECLINED, readRequest } from "../database-transfer/index.ts";
 import { LINK_REFUSED, TLS_DEMAND } from "../links/dial-failure.ts";
 import type { IncomingEndpoint, LinkVerdict } from "../links/link-guard.ts";
 import { nameFromPath, nameProblem } from "../base/text/document-name.ts";

@@ -3,7 +3,7 @@ import { YarrowError } from "@yarrow/protocol";
 import type { Replica } from "@yarrow/replica";
 import type { Scheduler } from "../base/time/scheduler.ts";
 import type { Loop } from "../engine/loop.ts";
-import type { Consumers } from "../features/consumers/consumers.ts";
+import type { Consumers } from "../features/consumers/index.ts";
 import type { Directory } from "../spaces/directory.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
 

@@ -1,26 +1,15 @@
 /** The entry point of the backup thread, started by `run-backup.ts`. It runs one job and exits. */
-import { restoreArchive } from "../archive/restore-archive.ts";
-import type { RestoreArchive } from "../archive/restore-archive.ts";
-import { verifyArchive } from "../archive/verify-archive.ts";
-import type { VerifyArchive } from "../archive/verify-archive.ts";
+import { restoreArchive, verifyArchive } from "../archive/thread.ts";
+import type { RestoreArchive, VerifyArchive } from "../archive/thread.ts";
 import { serveJobs } from "../base/threads/child-channel.ts";
 import { lowerThreadPriority } from "../base/threads/lower-priority.ts";
 import { Authorities, setDefaultAuthorities } from "../base/network/trusted-authorities.ts";
-import { describeFailure } from "../backup/run-backup.ts";
-import type { BackupJob, BackupRequest, BackupThreadMessage } from "../backup/run-backup.ts";
-import { Report } from "../backup/progress.ts";
-import { restoreBackup } from "../backup/restore-backup.ts";
-import { restorePast } from "../backup/restore-past.ts";
-import { verifyBackup } from "../backup/verify-backup.ts";
-import { writeBackup } from "../backup/write-backup.ts";
-import { checkCopy } from "../database-transfer/check-copy.ts";
-import type { CheckCopy } from "../database-transfer/check-copy.ts";
-import { writeCopy } from "../database-transfer/write-copy.ts";
-import type { WriteCopy } from "../database-transfer/write-copy.ts";
-import { checkFile } from "../repair/file-check.ts";
-import type { FileCheckJob } from "../repair/file-check.ts";
-import { repairFolder } from "../repair/repair-folder.ts";
-import type { RepairJob } from "../repair/repair-folder.ts";
+import { Report, describeFailure, restoreBackup, restorePast, verifyBackup, writeBackup } from "../backup/thread.ts";
+import type { BackupJob, BackupRequest, BackupThreadMessage } from "../backup/thread.ts";
+import { checkCopy, writeCopy } from "../database-transfer/thread.ts";
+import type { CheckCopy, WriteCopy } from "../database-transfer/thread.ts";
+import { checkFile, repairFolder } from "../repair/thread.ts";
+import type { FileCheckJob, RepairJob } from "../repair/thread.ts";
 
 type Job = BackupJob | RestoreArchive | VerifyArchive | RepairJob | FileCheckJob | WriteCopy | CheckCopy;
 

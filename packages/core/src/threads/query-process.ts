@@ -14,7 +14,7 @@ import { startThread } from "../base/threads/start-thread.ts";
 import { QUERY_MEMORY_BYTES_MAX } from "../features/query/query-limits.ts";
 import { runQuery } from "../features/query/run-query.ts";
 import type { QueryJob } from "../features/query/run-query.ts";
-import type { QueryAnswer } from "../features/query/query-message.ts";
+import type { QueryAnswer } from "../features/query/index.ts";
 
 export interface QueryWatch {
   /**

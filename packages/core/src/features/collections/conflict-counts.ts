@@ -7,7 +7,7 @@ import { DIGEST_LENGTH } from "@yarrow/client/wire";
 import type { CountChanges } from "@yarrow/client/wire";
 import type { Cache } from "../../base/caches/cache.ts";
 import type { SpaceCaches } from "../../base/caches/space-caches.ts";
-import type { PeerConflicts } from "../conflicts/peer-conflicts.ts";
+import type { PeerConflicts } from "../conflicts/index.ts";
 
 export type Viewer = Parameters<PeerConflicts["counts"]>[1];
 

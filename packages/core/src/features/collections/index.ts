@@ -10,6 +10,8 @@ import { RefillNotice } from "./refill-notice.ts";
 import { ServedRecords } from "./served-records.ts";
 import { UnreadableRecords } from "./unreadable-records.ts";
 
+export type { Copies, Pull, Wanted } from "./pull/pull-request.ts";
+
 export interface Collections extends CollectionParts, SharedPulls {
   /** Starts the background monitors, and returns a stop function for each. */
   watch(): (() => void)[];

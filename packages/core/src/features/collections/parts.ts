@@ -1,6 +1,6 @@
 /** The parts of a peer that serve collections. The code that uses them loads with the HTTP API. */
 import type { UserLimits } from "../../auth/user-limits.ts";
-import type { PeerConflicts } from "../conflicts/peer-conflicts.ts";
+import type { PeerConflicts } from "../conflicts/index.ts";
 import type { EndDocument } from "../../companions/row-marks.ts";
 import type { Kernel } from "../../documents/kernel.ts";
 import type { StaleEditsPort } from "../../sessions/hand-over.ts";

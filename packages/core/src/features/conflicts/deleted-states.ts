@@ -19,9 +19,8 @@ import { fenceOf, keptRecord } from "../../companions/records.ts";
 import { descriptionName } from "../../companions/stored-file.ts";
 import { versionNames, versionSizes } from "../../companions/stored-version.ts";
 import type { StateWrite } from "../../documents/writer.ts";
-import { uploadsEverOf } from "../files/list-files.ts";
-import { overlap, ownIdentity } from "../lineage/identity.ts";
-import { keptId } from "../lineage/keep.ts";
+import { uploadsEverOf } from "../files/index.ts";
+import { keptId, overlap, ownIdentity } from "../lineage/index.ts";
 import { readKept, unseenIn } from "./kept-versions.ts";
 import type { KeptVersion } from "./kept-versions.ts";
 

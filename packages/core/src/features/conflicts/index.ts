@@ -4,6 +4,9 @@ import type { Files } from "../files/index.ts";
 import { PeerConflicts } from "./peer-conflicts.ts";
 import type { PeerConflictsParts } from "./peer-conflicts.ts";
 
+export type { PeerConflicts } from "./peer-conflicts.ts";
+export { conflictNotFound, visibleTo, withoutRemoved } from "./visibility.ts";
+
 type Settings = "editorSchema" | "ignoreConflicts" | "deletedStateWaitMs";
 
 interface Uses extends Pick<PeerConflictsParts, Settings | "authors" | "versions" | "onConflict"> {

@@ -7,7 +7,7 @@ import type { Conflict } from "../../api/conflicts.ts";
 import { incarnationOf, readAlive } from "../../documents/reader.ts";
 import { fenceOf } from "../../companions/records.ts";
 import { scopeOf } from "../../companions/stored-version.ts";
-import { attributionsIn, readAttributions } from "../authors/authorship.ts";
+import { attributionsIn, readAttributions } from "../authors/index.ts";
 import { closingsOf } from "./closings.ts";
 import type { Closing } from "./closings.ts";
 import { WORD_VALUES_CHARACTERS_MAX } from "./limits.ts";

@@ -12,9 +12,8 @@ import { incarnationOf, loadAlive, unlessDamaged } from "../../documents/reader.
 import type { NamedIncarnation } from "../../companions/records.ts";
 import { holderOf } from "../../companions/stored-version.ts";
 import type { StateWrite } from "../../documents/writer.ts";
-import { isOfFormer } from "../lineage/file-owners.ts";
-import { ownIdentity } from "../lineage/identity.ts";
-import { removalOf } from "../versions/removal.ts";
+import { isOfFormer, ownIdentity } from "../lineage/index.ts";
+import { removalOf } from "../versions/index.ts";
 import { docOf, partsOf, readKept, unseenIn, visibleIn, writtenIn } from "./kept-versions.ts";
 import type { KeptVersion } from "./kept-versions.ts";
 

@@ -4,8 +4,7 @@ import type { Row } from "@yarrow/content/conflicts";
 import { readRows } from "@yarrow/replica";
 import type { ArrivalSequence, SnapshotRow, Store } from "@yarrow/replica";
 import type { NamedIncarnation } from "../../companions/records.ts";
-import { LineageReader, idOf } from "../lineage/destinations.ts";
-import { ownIdentity } from "../lineage/identity.ts";
+import { LineageReader, idOf, ownIdentity } from "../lineage/index.ts";
 
 export interface StoredRow extends Row {
   readonly name: string;

@@ -10,7 +10,7 @@ import type { IdSet } from "@yarrow/content/conflicts";
 import type { Store } from "@yarrow/replica";
 import * as Y from "yjs";
 import type { StateWrite } from "../../documents/writer.ts";
-import type { KeptHandOver } from "../lineage/stale-edits.ts";
+import type { KeptHandOver } from "../lineage/index.ts";
 import type { Rules } from "./record.ts";
 import { recordWrite } from "./record-write.ts";
 

@@ -5,8 +5,8 @@
 import { MERGED_LIMITS, scanUpdate } from "@yarrow/replica";
 import type { ArrivalSequence, DocumentRow, Store } from "@yarrow/replica";
 import { nextTurn } from "../../base/time/background.ts";
-import { LEDGER_ROOT, ledgerName, parseAttributions } from "../authors/attributions.ts";
-import type { Attribution } from "../authors/attributions.ts";
+import { LEDGER_ROOT, ledgerName, parseAttributions } from "../authors/index.ts";
+import type { Attribution } from "../authors/index.ts";
 import { loadAlive } from "../../documents/reader.ts";
 import { CONSUMER_EDITORS_MAX } from "./consumer-limits.ts";
 

@@ -29,8 +29,7 @@ import { decodeFence, decodeStateVector, encodeStateOf, findState, mergeUpdates,
 import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
 import { loadDoc, skipTombstones } from "@yarrow/replica/content";
 import * as Y from "yjs";
-import { readRecorded, resolve } from "../conflicts/open-conflicts.ts";
-import { recordWrite } from "../conflicts/record-write.ts";
+import { readRecorded, recordWrite, resolve } from "../conflicts/thread.ts";
 import { readDocument, readForEdit, requireLiving, storedBytes, unlessDamaged } from "../../documents/reader.ts";
 import { emptyDocumentUpdate } from "../../documents/empty-document.ts";
 import { OwnClients } from "../../documents/own-clients.ts";

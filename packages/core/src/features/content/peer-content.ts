@@ -21,7 +21,7 @@ import { SmallWrites } from "./small-writes.ts";
 import type { SmallWritesParts } from "./small-writes.ts";
 import type { Acting } from "../../documents/actor.ts";
 import type { Kernel } from "../../documents/kernel.ts";
-import type { PeerVersions } from "../versions/peer-versions.ts";
+import type { PeerVersions } from "../versions/index.ts";
 
 export interface PeerContentParts extends Pick<Kernel, "replica" | "writer" | "tasks">, SmallWritesParts {
   readonly large: LargeWork;

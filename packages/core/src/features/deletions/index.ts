@@ -12,10 +12,10 @@ import type { ErasedState } from "../../documents/erasures.ts";
 import { encodeTokenText } from "../../documents/fresh-reads.ts";
 import type { Kernel } from "../../documents/kernel.ts";
 import { incarnationOf } from "../../documents/reader.ts";
-import { rename } from "../lineage/rename.ts";
-import type { RenameOptions, RenameParts } from "../lineage/rename.ts";
-import type { Loader } from "../loading/loader.ts";
-import type { PeerRows } from "../storing/peer-rows.ts";
+import { rename } from "../lineage/index.ts";
+import type { RenameOptions, RenameParts } from "../lineage/index.ts";
+import type { Loader } from "../loading/index.ts";
+import type { PeerRows } from "../storing/index.ts";
 
 interface Uses extends Pick<RenameParts, "copier" | "authors" | "finisher">, Omit<ErasureReportParts, keyof Kernel> {
   readonly loader: Loader | undefined;

@@ -10,10 +10,7 @@ import { incarnationOf } from "../../documents/reader.ts";
 import { fenceOf } from "../../companions/records.ts";
 import { hashId, isResent, listUploads } from "../../companions/stored-file.ts";
 import type { Home, Upload } from "../../companions/stored-file.ts";
-import { LineageReader } from "../lineage/destinations.ts";
-import { homesBefore, ownershipOf } from "../lineage/file-owners.ts";
-import { matchCopy } from "../lineage/match-copy.ts";
-import { hasEnded, renamedTo } from "../lineage/renamed-to.ts";
+import { LineageReader, hasEnded, homesBefore, matchCopy, ownershipOf, renamedTo } from "../lineage/index.ts";
 import type { FoundFile } from "./list-files.ts";
 
 type Fate = Exclude<CopyFate, "unchecked"> | undefined;

@@ -6,6 +6,14 @@ import type { PeerFiles, PeerFilesParts } from "./peer-files.ts";
 import { UnfinishedUploads } from "./unfinished-uploads.ts";
 import { UploadFolder } from "./upload-folder.ts";
 
+export { ErasedError, fileNotFound, fileTooLarge } from "./errors.ts";
+export { isComplete, uploadsEverOf, uploadsOf } from "./list-files.ts";
+export type { FoundFile } from "./list-files.ts";
+export type { Addition, PeerFiles } from "./peer-files.ts";
+export type { ResumableUploads, UploadAddress } from "./resumable-uploads.ts";
+export { UploadFolder } from "./upload-folder.ts";
+export type { UploadRecord } from "./upload-folder.ts";
+
 export class Files {
   readonly unfinished: UnfinishedUploads;
   readonly #parts: PeerFilesParts;

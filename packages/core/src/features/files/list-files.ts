@@ -14,8 +14,7 @@ import {
   readFileDescription,
 } from "../../companions/stored-file.ts";
 import type { FileDescription, Upload } from "../../companions/stored-file.ts";
-import { LineageReader } from "../lineage/destinations.ts";
-import { homesBefore, homesOf } from "../lineage/file-owners.ts";
+import { LineageReader, homesBefore, homesOf } from "../lineage/index.ts";
 
 export interface FileStore {
   readonly store: Store;

@@ -6,7 +6,7 @@ import { assert } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { lastArrivalOf, listPast, pastRecord, prepareRevert, readHistory, readPast } from "@yarrow/replica";
 import type { HistoryPage, HistoryQuery, PastListing, PastQuery, PreparedRevert } from "@yarrow/replica";
-import { readAttributions, withDeleters, writersBy } from "../authors/authorship.ts";
+import { readAttributions, withDeleters, writersBy } from "../authors/index.ts";
 import { fenceOf } from "../../companions/records.ts";
 import { describe } from "../../documents/describe.ts";
 import type { Aspects, Wanted } from "../../engine/aspects.ts";

@@ -9,7 +9,7 @@ import type { ArrivalSequence, DocumentRow } from "@yarrow/replica";
 import { nextTurn } from "../../base/time/background.ts";
 import { Cache } from "../../base/caches/cache.ts";
 import { performance } from "../../base/time/performance.ts";
-import type { AuthorRecorder } from "../authors/author-recorder.ts";
+import type { AuthorRecorder } from "../authors/index.ts";
 import { NameLocks } from "../../base/concurrency/name-locks.ts";
 import { LINEAGE_PREFIX, ownerKeyOf } from "../../companions/records.ts";
 import { homeKeyOf } from "../../companions/stored-file.ts";

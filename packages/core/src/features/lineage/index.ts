@@ -7,6 +7,20 @@ import { Finisher } from "./finisher.ts";
 import { StaleEdits } from "./stale-edits.ts";
 import type { StaleEditsParts } from "./stale-edits.ts";
 
+export { LineageReader, idOf } from "./destinations.ts";
+export { exportedFilesOf, importedFileName, movedFileName } from "./export-files.ts";
+export { erasedFilesOf, homesBefore, homesOf, isOfFormer, ownershipOf } from "./file-owners.ts";
+export { narrow, overlap, ownIdentity, sharesHistory } from "./identity.ts";
+export { keptId, keptWrites } from "./keep.ts";
+export { matchCopy } from "./match-copy.ts";
+export { fileNumber } from "./plan-late-files.ts";
+export { carriedDescription } from "./plan-versions.ts";
+export type { TASKS as LINEAGE_TASKS } from "./plan.ts";
+export { rename } from "./rename.ts";
+export type { RenameOptions, RenameParts } from "./rename.ts";
+export { hasEnded, newNamesOf, renamedTo } from "./renamed-to.ts";
+export type { KeptHandOver } from "./stale-edits.ts";
+
 export interface Lineage {
   readonly erasures: Erasures;
   readonly finisher: Finisher;

@@ -11,7 +11,7 @@ import * as Y from "yjs";
 import { fenceOf } from "../../companions/records.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
 import type { ClockRange, LateChange, Removal } from "../../companions/stored-version.ts";
-import { attributionsIn, readAttributions } from "../authors/authorship.ts";
+import { attributionsIn, readAttributions } from "../authors/index.ts";
 
 /** What one user is known to have inserted and removed. The user is "" if the edit has no author. */
 export interface Authored {

@@ -2,8 +2,8 @@
 import type { Incarnation } from "@yarrow/protocol";
 import { Ranges, beganWith, readSeen } from "@yarrow/replica";
 import type { Store } from "@yarrow/replica";
-import { attributionsIn, readAttributions } from "../authors/authorship.ts";
-import type { Attribution } from "../authors/attributions.ts";
+import { attributionsIn, readAttributions } from "../authors/index.ts";
+import type { Attribution } from "../authors/index.ts";
 import { readAlive } from "../../documents/reader.ts";
 import { begunRecord, fenceOf } from "../../companions/records.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";

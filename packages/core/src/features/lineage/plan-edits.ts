@@ -11,7 +11,7 @@ import { incarnationOf, readAlive } from "../../documents/reader.ts";
 import { begunRecord, fenceOf, renamedRecords } from "../../companions/records.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
 import type { StateWrite } from "../../documents/writer.ts";
-import { removalOf } from "../versions/removal.ts";
+import { removalOf } from "../versions/index.ts";
 import type { Destinations } from "./destinations.ts";
 import { ownIdentity } from "./identity.ts";
 import { keep, keptId } from "./keep.ts";

@@ -15,7 +15,7 @@ import { REMOVED_MARK, encodeValue, holderOf, movedMark, readDescription } from 
 import { scopeOf, versionNames } from "../../companions/stored-version.ts";
 import type { Description } from "../../companions/stored-version.ts";
 import type { StateWrite } from "../../documents/writer.ts";
-import { removalOf } from "../versions/removal.ts";
+import { removalOf } from "../versions/index.ts";
 import { idOf } from "./destinations.ts";
 import type { Destination, Destinations, LineageReader } from "./destinations.ts";
 import { identityOf, readLast } from "./held-versions.ts";

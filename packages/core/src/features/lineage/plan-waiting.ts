@@ -6,7 +6,7 @@ import { isAlive } from "@yarrow/protocol";
 import { readEnded, separateWaiting, wasSeen } from "@yarrow/replica";
 import { fenceOf } from "../../companions/records.ts";
 import { decodeState } from "../../companions/stored-version.ts";
-import { removalOf } from "../versions/removal.ts";
+import { removalOf } from "../versions/index.ts";
 import { readLast } from "./held-versions.ts";
 import type { HeldVersion } from "./held-versions.ts";
 import { overlap, ownIdentity } from "./identity.ts";

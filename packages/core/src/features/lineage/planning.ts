@@ -1,7 +1,7 @@
 /** The plan for one name, and what its parts share while they fill it in; see `plan.ts`. */
 import type { Incarnation } from "@yarrow/protocol";
 import type { ArrivalSequence, DocumentRow, Store } from "@yarrow/replica";
-import type { Gathered } from "../authors/author-recorder.ts";
+import type { Gathered } from "../authors/index.ts";
 import type { Lineage } from "../../companions/records.ts";
 import type { StateWrite } from "../../documents/writer.ts";
 import type { LineageReader } from "./destinations.ts";

@@ -15,7 +15,7 @@ import { deletionOf, isAlive, lastAlive, writtenIncarnation, YarrowError } from 
 import { originMark, originsOf } from "@yarrow/replica";
 import type { Actor, Store } from "@yarrow/replica";
 import type { CopyResult } from "../../api/copy.ts";
-import type { AuthorRecorder } from "../authors/author-recorder.ts";
+import type { AuthorRecorder } from "../authors/index.ts";
 import { VERSIONS_BYTES_MAX, VERSIONS_MAX } from "../../base/limits.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import { begunRecord, fenceOf, renamedRecords } from "../../companions/records.ts";

@@ -9,8 +9,8 @@
 import { YarrowError, lastDeletion } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { encodeStateVector, endingOf, scanUpdate, wasMoved } from "@yarrow/replica";
-import type { AuthorRecorder } from "../authors/author-recorder.ts";
-import { MINUTE_MS } from "../authors/attributions.ts";
+import type { AuthorRecorder } from "../authors/index.ts";
+import { MINUTE_MS } from "../authors/index.ts";
 import { COPIES_TIMEOUT_MS } from "../../base/limits.ts";
 import { fenceOf } from "../../companions/records.ts";
 import type { ClockRange } from "../../companions/stored-version.ts";

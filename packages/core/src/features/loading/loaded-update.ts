@@ -5,7 +5,7 @@ import { DOCUMENT_BYTES_MAX } from "@yarrow/protocol";
 import { doWork, mergeUpdates } from "@yarrow/replica";
 import type { Contribution } from "@yarrow/replica";
 import type { LoadedRoot } from "../../api/load.ts";
-import type { TASKS } from "../content/content-jobs.ts";
+import type { CONTENT_TASKS } from "../content/index.ts";
 import { asEncodingV1 } from "../../documents/convert-update.ts";
 import type { Kernel } from "../../documents/kernel.ts";
 import { EMPTY_UPDATE } from "../../documents/writer.ts";
@@ -103,7 +103,7 @@ async function convert(
   // JSON comes from the application's own editor, and so it fits that editor's schema, and has links that it accepts.
   const rules = { schema: editorSchema, lossy: false, allowsAnyLink: true, base: undefined };
   const requests = sources.map((source) => ({ ...source, ...rules, check: source.format === "markdown" }));
-  return { update: await tasks.of<typeof TASKS>("content")("convert", name, ...requests) };
+  return { update: await tasks.of<typeof CONTENT_TASKS>("content")("convert", name, ...requests) };
 }
 
 function sourceOf(root: string | undefined, format: unknown, content: unknown): Source {

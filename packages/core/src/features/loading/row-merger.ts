@@ -5,7 +5,7 @@ import type { DocumentRow } from "@yarrow/replica";
 import * as Y from "yjs";
 import { fenceOf } from "../../companions/records.ts";
 import { readAlive } from "../../documents/reader.ts";
-import type { TASKS } from "../lineage/plan.ts";
+import type { LINEAGE_TASKS } from "../lineage/index.ts";
 import type { HookCalls, LoaderParts } from "./hook-calls.ts";
 import { TEMPLATE_QUESTIONS_MAX, TEMPLATE_SEARCH_DOCUMENTS } from "./load-limits.ts";
 import type { LoadedStates } from "./loaded-states.ts";
@@ -93,7 +93,7 @@ export class RowMerger {
     const count = TEMPLATE_QUESTIONS_MAX;
     const writers = scanUpdate(state.update, MERGED_LIMITS).sections.map(({ client }) => client);
     const search = { latest: this.#states.latest(limit), limit, count };
-    const alike = await tasks.of<typeof TASKS>("lineage")("findAlike", name, writers, search);
+    const alike = await tasks.of<typeof LINEAGE_TASKS>("lineage")("findAlike", name, writers, search);
     let isRow = alike.length === 0;
     for (const other of alike) {
       const answer = { name: other, update: await this.#calls.peek(other, signal) };

@@ -13,7 +13,7 @@ import { VERSION_BYTES_MAX, VERSIONS_BYTES_MAX, VERSIONS_MAX } from "../../base/
 import { incarnationOf, readAlive } from "../../documents/reader.ts";
 import { encodeValue, versionNames, versionSizes } from "../../companions/stored-version.ts";
 import type { StateWrite } from "../../documents/writer.ts";
-import { ownIdentity } from "../lineage/identity.ts";
+import { ownIdentity } from "../lineage/index.ts";
 
 /** What the application has answered for another document. */
 export interface Answer {

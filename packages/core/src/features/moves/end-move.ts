@@ -6,7 +6,7 @@ import type { FileInfo } from "../../api/files.ts";
 import type { RowEvidence } from "../../companions/row-marks.ts";
 import type { Acting } from "../../documents/actor.ts";
 import { readAlive } from "../../documents/reader.ts";
-import { fileNumber } from "../lineage/plan-late-files.ts";
+import { fileNumber } from "../lineage/index.ts";
 import type { MoveHost } from "./import-move.ts";
 
 /** See `Peer.delete`. */

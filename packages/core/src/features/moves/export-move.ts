@@ -18,10 +18,9 @@ import { REMOVED_MARK, encodeValue, holderOf, readDescription } from "../../comp
 import { scopeOf, versionNames } from "../../companions/stored-version.ts";
 import { readDocument, readExisting } from "../../documents/reader.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
-import { attributionsIn, readAttributions } from "../authors/authorship.ts";
-import { isComplete, uploadsEverOf, uploadsOf } from "../files/list-files.ts";
-import { isOfFormer } from "../lineage/file-owners.ts";
-import { carriedDescription } from "../lineage/plan-versions.ts";
+import { attributionsIn, readAttributions } from "../authors/index.ts";
+import { isComplete, uploadsEverOf, uploadsOf } from "../files/index.ts";
+import { carriedDescription, isOfFormer } from "../lineage/index.ts";
 import { FIRST, REMOVED, encodeAuthors } from "./moved-parts.ts";
 
 /** A state. Large parts never change, so they have only their `storedName`, and are read one at a time. */

@@ -10,9 +10,8 @@ import { COPIES_TIMEOUT_MS } from "../../base/limits.ts";
 import { checkState } from "../../documents/checked-updates.ts";
 import { incarnationOf, readExisting } from "../../documents/reader.ts";
 import { EMPTY_STATE } from "../../documents/writer.ts";
-import { MINUTE_MS } from "../authors/attributions.ts";
-import type { Attribution } from "../authors/attributions.ts";
-import type { AuthorRecorder } from "../authors/author-recorder.ts";
+import { MINUTE_MS } from "../authors/index.ts";
+import type { Attribution, AuthorRecorder } from "../authors/index.ts";
 import type { MoveHost } from "./import-move.ts";
 
 export interface ForwardHost extends MoveHost {

@@ -22,12 +22,10 @@ import type { Kernel } from "../../documents/kernel.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import { deletedMeanwhile } from "../../documents/writer.ts";
 import type { StateWrite } from "../../documents/writer.ts";
-import { ledgerName } from "../authors/attributions.ts";
-import type { Attribution } from "../authors/attributions.ts";
-import { missingIn } from "../authors/authorship.ts";
-import { movedFileName } from "../lineage/export-files.ts";
-import { carriedDescription } from "../lineage/plan-versions.ts";
-import { removalOf } from "../versions/removal.ts";
+import { ledgerName, missingIn } from "../authors/index.ts";
+import type { Attribution } from "../authors/index.ts";
+import { carriedDescription, movedFileName } from "../lineage/index.ts";
+import { removalOf } from "../versions/index.ts";
 import { FIRST, REMOVED, authorsIn, encodeAuthors } from "./moved-parts.ts";
 
 export interface MoveHost extends Pick<Kernel, "writer" | "store" | "synced"> {

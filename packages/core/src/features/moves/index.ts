@@ -4,9 +4,13 @@ import type { DocumentState, ImportStateOptions } from "../../api/transfer.ts";
 import type { Acting } from "../../documents/actor.ts";
 import { importState } from "../../documents/import-state.ts";
 import type { Kernel } from "../../documents/kernel.ts";
-import { importedFileName } from "../lineage/export-files.ts";
+import { importedFileName } from "../lineage/index.ts";
 import type { ForwardHost } from "./forward-edit.ts";
 import { importMove } from "./import-move.ts";
+
+export { endMove } from "./end-move.ts";
+export { exportMove } from "./export-move.ts";
+export { forwardEdit } from "./forward-edit.ts";
 
 export interface Moves extends ForwardHost {
   /** See `Peer.importState`. */

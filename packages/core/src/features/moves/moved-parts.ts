@@ -7,8 +7,8 @@
  *   0/file/1/<upload>/…           the pieces and the description of a file, as in `lineage/export-files.ts`
  */
 import * as Y from "yjs";
-import { LEDGER_ROOT, formatAttributions, parseAttributions } from "../authors/attributions.ts";
-import type { Attribution } from "../authors/attributions.ts";
+import { LEDGER_ROOT, formatAttributions, parseAttributions } from "../authors/index.ts";
+import type { Attribution } from "../authors/index.ts";
 
 export const FIRST = 1;
 export const REMOVED = 2;

@@ -4,6 +4,19 @@ import type { Kernel } from "../../documents/kernel.ts";
 import { Queries } from "./queries.ts";
 import type { QueriesOptions } from "./queries.ts";
 
+export { checkText } from "./check-search.ts";
+export { checkIndexes, checkSort, checkWhere } from "./check-where.ts";
+export { PROJECTION_FILE, PROJECTION_SCHEMA } from "./projection-schema.ts";
+export { hasProjection, removeProjection, storedVersion } from "./projection-table.ts";
+export type { Queries } from "./queries.ts";
+export type { QueryAnswer } from "./query-message.ts";
+export { Ranking } from "./ranking.ts";
+export type { Order } from "./ranking.ts";
+export type { CountedFind, SortedFind } from "./run-find.ts";
+export { headOf, isLong, keyReaderOf } from "./sort-key.ts";
+export type { Position } from "./sort-key.ts";
+export { markUnfilled, readVersion } from "./text-indexes.ts";
+
 interface Uses extends Pick<QueriesOptions, "peer"> {
   readonly options: Pick<QueriesOptions, "folder" | "indexes" | "config" | "ephemeral"> & {
     readonly query: boolean | undefined;

@@ -3,7 +3,7 @@ import { matcherOf } from "@yarrow/content/where";
 import { isAlive } from "@yarrow/protocol";
 import { listVisible } from "@yarrow/replica";
 import { nextTurn } from "../../base/time/background.ts";
-import type { CountedFind } from "../query/run-find.ts";
+import type { CountedFind } from "../query/index.ts";
 import { RECORDS_PAGE_BYTES, RECORDS_PAGE_MAX, TURN_NAMES_MAX } from "./limits.ts";
 import { checkSelection } from "./list-records.ts";
 import type { ListParts, PageRequest } from "./list-records.ts";

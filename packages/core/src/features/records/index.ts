@@ -6,6 +6,13 @@ import type { Deletions } from "../deletions/index.ts";
 import type { ListParts } from "./list-records.ts";
 import type { WriteParts } from "./write-records.ts";
 
+export { listRecords, readPage } from "./list-records.ts";
+export type { ListParts, PageRequest } from "./list-records.ts";
+export { readRecord } from "./record-bases.ts";
+export { selectNames } from "./select-records.ts";
+export { readInWorker, readSmallValue } from "./stored-records.ts";
+export { asksToDelete, namesOf, writeEach, writeRecords } from "./write-records.ts";
+
 export type Records = ListParts & WriteParts;
 
 interface Uses extends Pick<Records, "queries" | "content" | "loader"> {

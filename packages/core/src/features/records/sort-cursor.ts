@@ -8,9 +8,8 @@
 import type { Condition } from "@yarrow/content/where";
 import { hash } from "node:crypto";
 import { NAME_BYTES_MAX, YarrowError } from "@yarrow/protocol";
-import type { Order } from "../query/ranking.ts";
-import { headOf, isLong } from "../query/sort-key.ts";
-import type { Position } from "../query/sort-key.ts";
+import type { Order, Position } from "../query/index.ts";
+import { headOf, isLong } from "../query/index.ts";
 
 export interface SortedQuery {
   readonly prefix: string;

@@ -11,7 +11,7 @@ import { overallState } from "../../base/monitoring/demotion-state.ts";
 import { performance } from "../../base/time/performance.ts";
 import type { Kernel } from "../../documents/kernel.ts";
 import type { PeerNames } from "../../members/peer-names.ts";
-import type { PeerConflicts } from "../conflicts/peer-conflicts.ts";
+import type { PeerConflicts } from "../conflicts/index.ts";
 
 type Verdict = Pick<DemotionStatus["peers"][number], "state" | "detail">;
 

@@ -5,7 +5,7 @@ import type { RoleSet, SetRole } from "@yarrow/replica";
 import { atMost } from "../../base/concurrency/at-most.ts";
 import { NameLocks } from "../../base/concurrency/name-locks.ts";
 import type { Kernel } from "../../documents/kernel.ts";
-import type { AuthorRecorder } from "../authors/author-recorder.ts";
+import type { AuthorRecorder } from "../authors/index.ts";
 import { Demotion } from "./demotion.ts";
 import type { DemotionParts } from "./demotion.ts";
 

@@ -22,7 +22,7 @@ import type { NamedIncarnation } from "../../companions/records.ts";
 import { NO_EVIDENCE, namedDeletion, markOfFact } from "../../companions/row-marks.ts";
 import type { DeletingCall, RowEvidence } from "../../companions/row-marks.ts";
 import { REMOVALS_RUNNING_MAX } from "../loading/load-limits.ts";
-import type { Row } from "../loading/row.ts";
+import type { Row } from "../loading/index.ts";
 import { factsOf, owesDeletion } from "./ended-rows.ts";
 import type { PendingDeletions } from "./pending-deletions.ts";
 import { recordAbsence, unlessRefused } from "./row-deletions.ts";

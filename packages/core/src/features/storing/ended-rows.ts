@@ -17,7 +17,7 @@ import { fenceOf, owedRecord } from "../../companions/records.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
 import { hasFact, isAbsenceRecorded, isRowGone, namedDeletion } from "../../companions/row-marks.ts";
 import type { RowFact } from "../../companions/row-marks.ts";
-import type { FilledRow, Row } from "../loading/row.ts";
+import type { FilledRow, Row } from "../loading/index.ts";
 import { hashRevision } from "./row-memory.ts";
 import type { RowParts } from "./row-parts.ts";
 

@@ -12,9 +12,8 @@ import type { Kernel } from "../../documents/kernel.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import { TIMER_MS_MAX } from "../../engine/loop.ts";
 import { CONSUMER_FLUSH_MS } from "../consumers/consumer-limits.ts";
-import { isRefusal } from "../loading/hook-calls.ts";
-import type { LoadHook, Storing } from "../loading/hook-calls.ts";
-import type { Loader } from "../loading/loader.ts";
+import { isRefusal } from "../loading/index.ts";
+import type { LoadHook, Loader, Storing } from "../loading/index.ts";
 import { DeletingCalls } from "./deleting-calls.ts";
 import { PendingDeletions } from "./pending-deletions.ts";
 import { RowKeeper } from "./row-keeper.ts";
@@ -23,7 +22,7 @@ import { RowMemory } from "./row-memory.ts";
 import { RowWriter, notStored } from "./row-writer.ts";
 import type { RowWriterParts } from "./row-writer.ts";
 import { watchOf } from "./silence-watch.ts";
-import type { Consumers } from "../consumers/consumers.ts";
+import type { Consumers } from "../consumers/index.ts";
 
 export interface PeerRowsParts
   extends

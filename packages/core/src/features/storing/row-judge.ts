@@ -1,7 +1,7 @@
 /** Decides what a row with content is to the living document of its name. It changes nothing. */
 import { lastErasure } from "@yarrow/protocol";
 import type { DocumentRow } from "@yarrow/replica";
-import type { FilledRow } from "../loading/row.ts";
+import type { FilledRow } from "../loading/index.ts";
 import { isLateStore, owesDeletion } from "./ended-rows.ts";
 import { hashRevision } from "./row-memory.ts";
 import type { RowParts } from "./row-parts.ts";

@@ -18,9 +18,9 @@ import { randomClientId } from "../../documents/client-id.ts";
 import { loadAlive, unlessDamaged } from "../../documents/reader.ts";
 import { EMPTY_STATE } from "../../documents/writer.ts";
 import type { Writer } from "../../documents/writer.ts";
-import { shortHash } from "../consumers/event.ts";
+import { shortHash } from "../consumers/index.ts";
 import { LOAD_TIMEOUT_MS, ROWS_REMEMBERED_MAX } from "../loading/load-limits.ts";
-import type { Row } from "../loading/row.ts";
+import type { Row } from "../loading/index.ts";
 
 /** A stored entry may have neither `id` nor `unedited`. */
 export type Entry = (

@@ -2,8 +2,8 @@
 import type { Incarnation } from "@yarrow/protocol";
 import type { Kernel } from "../../documents/kernel.ts";
 import type { RunTask } from "../../engine/tasks.ts";
-import type { Loading } from "../loading/reloader.ts";
-import type { PeerVersions } from "../versions/peer-versions.ts";
+import type { Loading } from "../loading/index.ts";
+import type { PeerVersions } from "../versions/index.ts";
 import type { RowMemory } from "./row-memory.ts";
 import type { TASKS } from "./row-tasks.ts";
 import type { RowWriter } from "./row-writer.ts";

@@ -9,8 +9,8 @@
 import { DOCUMENT_BYTES_MAX, isAlive, toHex, writtenIncarnation, YarrowError } from "@yarrow/protocol";
 import type { ResetResult } from "../../api/load.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
-import { withWaiting } from "../loading/loaded-update.ts";
-import type { FilledRow } from "../loading/row.ts";
+import { withWaiting } from "../loading/index.ts";
+import type { FilledRow } from "../loading/index.ts";
 import { recordAbsence } from "./row-deletions.ts";
 import type { Occasion, RowParts } from "./row-parts.ts";
 

@@ -10,9 +10,9 @@ import { readAlive, readExisting } from "../../documents/reader.ts";
 import type { LivingDocument } from "../../documents/reader.ts";
 import { snapshotTask } from "../../store/connections/snapshots.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
-import { captureState, capture as captureVersion } from "../versions/version-tasks.ts";
-import type { CapturedVersion } from "../versions/version-tasks.ts";
-import type { FilledRow } from "../loading/row.ts";
+import { capture as captureVersion, captureState } from "../versions/thread.ts";
+import type { CapturedVersion } from "../versions/index.ts";
+import type { FilledRow } from "../loading/index.ts";
 import { readEntries } from "./row-memory.ts";
 
 export interface Captured {

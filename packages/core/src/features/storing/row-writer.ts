@@ -8,13 +8,11 @@ import { unlessAborted } from "../../base/concurrency/unless-aborted.ts";
 import { EMPTY_UPDATE } from "../../documents/writer.ts";
 import { checkOptionNames } from "../../base/errors/known-options.ts";
 import type { Kernel } from "../../documents/kernel.ts";
-import { checkReadOptions } from "../content/options.ts";
-import { contentOf } from "../content/peer-content.ts";
-import type { PeerContent } from "../content/peer-content.ts";
+import { checkReadOptions, contentOf } from "../content/index.ts";
+import type { PeerContent } from "../content/index.ts";
 import { LOAD_TIMEOUT_MS } from "../loading/load-limits.ts";
-import { isRevision } from "../loading/row.ts";
-import type { Row } from "../loading/row.ts";
-import { rememberStored } from "../loading/stored-states.ts";
+import { isRevision, rememberStored } from "../loading/index.ts";
+import type { Row } from "../loading/index.ts";
 import type { Occasion } from "./row-parts.ts";
 
 export interface RowWriterParts extends Pick<Kernel, "store" | "counters" | "log"> {

@@ -4,9 +4,9 @@
  */
 import { performance } from "../../base/time/performance.ts";
 import type { Slots } from "../../base/concurrency/shared-slots.ts";
-import type { LoadHook } from "../loading/hook-calls.ts";
+import type { LoadHook } from "../loading/index.ts";
 import { DATABASE_SILENCE_MS } from "../loading/load-limits.ts";
-import { onProgress } from "../loading/load-progress.ts";
+import { onProgress } from "../loading/index.ts";
 
 interface OpenCall {
   /** Removals have slots of their own, so answers to stores do not show that a deletion's wait will end. */

@@ -2,7 +2,7 @@
 import { DOCUMENT_BYTES_MAX, FENCE_IDS_MAX, isAlive, Reader } from "@yarrow/protocol";
 import { STATE_VECTOR_CLIENTS_MAX } from "@yarrow/replica";
 import type { DocumentRow, DocumentSize, Replica } from "@yarrow/replica";
-import { ledgerName } from "../authors/attributions.ts";
+import { ledgerName } from "../authors/index.ts";
 import { VERSION_BYTES_MAX, VERSIONS_BYTES_MAX, VERSIONS_MAX } from "../../base/limits.ts";
 import { isLedger } from "../../companions/conflict-ledger.ts";
 import { COMPANION_PREFIX, parseCompanion } from "../../companions/names.ts";

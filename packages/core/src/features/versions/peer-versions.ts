@@ -9,7 +9,7 @@ import { TOMBSTONE_HINT } from "../../base/errors/tombstone-hint.ts";
 import type { AuthorsOptions, DocumentAuthors } from "../../api/authors.ts";
 import type { PastDocument, PastOptions, RevertOptions, RevertResult } from "../../api/history.ts";
 import type { SaveVersionOptions, Version } from "../../api/versions.ts";
-import type { AuthorRecorder } from "../authors/author-recorder.ts";
+import type { AuthorRecorder } from "../authors/index.ts";
 import { VERSION_BYTES_MAX, VERSION_LABEL_MAX } from "../../base/limits.ts";
 import { eraOf } from "../../companions/names.ts";
 import { incarnationOf } from "../../documents/reader.ts";
@@ -17,7 +17,7 @@ import { EMPTY_STATE } from "../../documents/writer.ts";
 import type { RunTask } from "../../engine/tasks.ts";
 import { DETAIL } from "../../documents/describe.ts";
 import type { Wanted } from "../../engine/aspects.ts";
-import type { DescribedPast, PastAspect, PeerHistory } from "../history/peer-history.ts";
+import type { DescribedPast, PastAspect, PeerHistory } from "../history/index.ts";
 import {
   describeVersion,
   encodeValue,

@@ -7,9 +7,8 @@ import { MERGED_LIMITS, contributionOf, encodeCopy, findState } from "@yarrow/re
 import { mergeUpdates, originsOf, revertEdit, scanUpdate } from "@yarrow/replica";
 import type { RevertEdit, Store } from "@yarrow/replica";
 import type { Version } from "../../api/versions.ts";
-import { planPruning } from "../authors/plan-pruning.ts";
-import { readAuthors, readAuthorsJson } from "../authors/read-authors.ts";
-import type { DescribedPast, PastAspect } from "../history/peer-history.ts";
+import { planPruning, readAuthors, readAuthorsJson } from "../authors/thread.ts";
+import type { DescribedPast, PastAspect } from "../history/index.ts";
 import { describe } from "../../documents/describe.ts";
 import type { Wanted } from "../../engine/aspects.ts";
 import { incarnationOf, readAlive, readExisting } from "../../documents/reader.ts";

@@ -23,14 +23,17 @@ import { ADMIN_WAIT_MAX_MS } from "../../base/limits.ts";
 import { clusterTag } from "../../store/metadata/cluster-tag.ts";
 import { WriteRefusedError } from "../../documents/evicted.ts";
 import { Turns } from "../../documents/feed/turns.ts";
-import { joinWrites } from "../../features/collections/join-writes.ts";
-import { withoutPositions } from "../../features/collections/pull/changed-names.ts";
-import { TooManyRecordsError } from "../../features/collections/pull/compare.ts";
-import type { Copies, Pull } from "../../features/collections/pull/pull-request.ts";
-import { pull } from "../../features/collections/pull/pull.ts";
-import { contentLength, readRecords } from "../../features/collections/read-records.ts";
-import { admitRefill } from "../../features/collections/refill.ts";
-import { writeRecord } from "../../features/collections/write-record.ts";
+import {
+  TooManyRecordsError,
+  admitRefill,
+  contentLength,
+  joinWrites,
+  pull,
+  readRecords,
+  withoutPositions,
+  writeRecord,
+} from "../../features/collections/routes.ts";
+import type { Copies, Pull } from "../../features/collections/index.ts";
 import { OTHER_OPERATIONS } from "../../scopes/operations.ts";
 import { ExpiredError, HttpError, errorBody, errorReply, isInternal } from "../error-reply.ts";
 import { actorOf, jsonBody, list, partQuery, prefixScope, route, text, whole } from "../route.ts";

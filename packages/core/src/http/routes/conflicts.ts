@@ -3,7 +3,7 @@ import { z } from "zod";
 import type { Conflict } from "../../api/conflicts.ts";
 import { DOCUMENTS_PAGE_MAX } from "../../base/limits.ts";
 import { rootsJson } from "../../documents/packed-roots.ts";
-import { conflictNotFound, visibleTo, withoutRemoved } from "../../features/conflicts/visibility.ts";
+import { conflictNotFound, visibleTo, withoutRemoved } from "../../features/conflicts/index.ts";
 import { checkExpectation } from "../conditions.ts";
 import { errorReply } from "../error-reply.ts";
 import { objectReply } from "../reply.ts";

@@ -1,11 +1,10 @@
 /** Routes that add, list, download and remove files. The files of a deleted document need the right to history. */
 import { z } from "zod";
 import type { FileInfo } from "../../api/files.ts";
-import { stampOf } from "../../features/files/copy-fates.ts";
-import { fileNotFound, fileTooLarge } from "../../features/files/errors.ts";
+import { stampOf } from "../../features/files/routes.ts";
+import { fileNotFound, fileTooLarge } from "../../features/files/index.ts";
 import { FILE_BYTES_MAX, FILE_MEMORY_BYTES } from "../../features/files/limits.ts";
-import type { FoundFile } from "../../features/files/list-files.ts";
-import type { Addition, PeerFiles } from "../../features/files/peer-files.ts";
+import type { Addition, FoundFile, PeerFiles } from "../../features/files/index.ts";
 import { downloadReply } from "../download.ts";
 import { errorBody, jsonReply } from "../error-reply.ts";
 import { flag, list, route, streamedBody, text, waiting, whole } from "../route.ts";

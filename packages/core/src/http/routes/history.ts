@@ -4,7 +4,7 @@ import { z } from "zod";
 import { HISTORY_PAGE, HISTORY_PAGE_MAX } from "../../base/limits.ts";
 import { DETAIL } from "../../documents/describe.ts";
 import { rootsJson } from "../../documents/packed-roots.ts";
-import type { DescribedPast, PastAspect } from "../../features/history/peer-history.ts";
+import type { DescribedPast, PastAspect } from "../../features/history/index.ts";
 import { HttpError } from "../error-reply.ts";
 import { Reply, objectReply } from "../reply.ts";
 import { choice, list, route, text, waiting, whole } from "../route.ts";

@@ -2,7 +2,7 @@
 import { DOCUMENT_BYTES_MAX, FENCE_IDS_MAX, YarrowError } from "@yarrow/protocol";
 import { z } from "zod";
 import { JSON_VALUES_MAX } from "../../base/limits.ts";
-import { MARKDOWN_OUTCOMES, importMarkdown } from "../../features/content/import-markdown.ts";
+import { MARKDOWN_OUTCOMES, importMarkdown } from "../../features/content/routes.ts";
 import { MARKDOWN_FILE_BYTES_MAX } from "../../features/content/limits.ts";
 import { bodyText } from "../body-text.ts";
 import { choice, flag, jsonBody, list, rawBody, route, text, waiting, whole } from "../route.ts";

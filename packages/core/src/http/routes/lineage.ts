@@ -1,7 +1,7 @@
 /** The route that tells the new name of a renamed document. */
 import { z } from "zod";
 import { readAlive } from "../../documents/reader.ts";
-import { newNamesOf } from "../../features/lineage/renamed-to.ts";
+import { newNamesOf } from "../../features/lineage/index.ts";
 import { HttpError } from "../error-reply.ts";
 import { route } from "../route.ts";
 import type { RouteContext } from "../route.ts";

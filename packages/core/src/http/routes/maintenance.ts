@@ -1,7 +1,7 @@
 /** Routes for operators: verification, compaction, backups, roles, links and quarantine. */
 import type { PeerId, Role } from "@yarrow/protocol";
 import { z } from "zod";
-import { canWriteTo } from "../../backup/hand-over.ts";
+import { canWriteTo } from "../../backup/index.ts";
 import type { BackupManifest } from "../../api/backup.ts";
 import { VERIFY_TIMEOUT_MS } from "../../base/limits.ts";
 import { HttpError } from "../error-reply.ts";

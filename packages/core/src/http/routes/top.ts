@@ -1,8 +1,7 @@
 /** The route behind `yarrow top`. */
 import { z } from "zod";
-import { LIMIT_NAMES } from "../../features/usage/gauge.ts";
-import { WATCHED_DOCUMENTS_MAX } from "../../features/usage/limit-watch.ts";
-import { reportTop } from "../../features/usage/top-report.ts";
+import { LIMIT_NAMES, WATCHED_DOCUMENTS_MAX } from "../../features/usage/index.ts";
+import { reportTop } from "../../features/usage/routes.ts";
 import { hostRoute, list, whole } from "../route.ts";
 
 const ROWS = 10;

@@ -1,10 +1,9 @@
 /** Routes for resumable uploads, which speak tus 1.0. */
 import { checkName } from "@yarrow/replica";
-import { fileTooLarge } from "../../features/files/errors.ts";
+import { fileTooLarge } from "../../features/files/index.ts";
 import { FILE_BYTES_MAX, FILE_MEMORY_BYTES } from "../../features/files/limits.ts";
-import { ResumableError } from "../../features/files/resumable-uploads.ts";
-import type { ResumableUploads, UploadAddress } from "../../features/files/resumable-uploads.ts";
-import type { UploadRecord } from "../../features/files/upload-folder.ts";
+import { ResumableError } from "../../features/files/routes.ts";
+import type { ResumableUploads, UploadAddress, UploadRecord } from "../../features/files/index.ts";
 import { HttpError } from "../error-reply.ts";
 import { Reply } from "../reply.ts";
 import { nothing, route, streamedBody, text } from "../route.ts";

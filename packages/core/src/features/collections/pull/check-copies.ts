@@ -2,7 +2,7 @@
 import type { CopyFate, CopyFates, CopyQuestion } from "@yarrow/client/wire";
 import { nameProblem } from "../../../base/text/document-name.ts";
 import { nextTurn } from "../../../base/time/background.ts";
-import { fatesUnder } from "../../files/copy-fates.ts";
+import { fatesUnder } from "../../files/routes.ts";
 import type { Copies, PullContext } from "./pull-request.ts";
 
 type Positioned<T> = readonly [position: number, value: T];

@@ -3,7 +3,7 @@ import { probesOf } from "@yarrow/client/wire";
 import { isAlive } from "@yarrow/protocol";
 import type { ArrivalSequence } from "@yarrow/replica";
 import type { Show } from "../../../documents/document-detail.ts";
-import { readInWorker, readSmallValue } from "../../records/stored-records.ts";
+import { readInWorker, readSmallValue } from "../../records/index.ts";
 import type { PullContext } from "./pull-request.ts";
 
 export interface RecordValue {

@@ -1,0 +1,2 @@
+/** What worker threads use of this feature. */
+export { capture, captureState } from "./version-tasks.ts";
