@@ -1,5 +1,6 @@
 /** What a program loads and prints when it starts a peer, in a process of its own and from the last build. */
 import { execFile } from "node:child_process";
+import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
@@ -9,9 +10,17 @@ import { temporaryFolder } from "./peers.ts";
 /** Every start pays for these. Import any other library, or the module that uses it, with `import()` on first use. */
 const LIBRARIES_AT_START =
   "@exodus/bytes better-sqlite3 diff forwarded ipaddr.js lib0 proxy-addr ws y-protocols yjs".split(" ");
-/** Parts of Yarrow that a peer with default options must not load. */
-const ON_DEMAND =
-  /\/core\/dist\/(http\/routes|spaces)\/|\/metrics\/(scrape|metrics)\.js|\/core\/dist\/files\/peer-files|\/content\/dist\/algorithms|\/multi-byte/;
+/** Folders and files that a peer with default options must not load. */
+const ON_DEMAND = [
+  "../dist/http/routes/",
+  "../dist/spaces/",
+  "../dist/metrics/scrape.js",
+  "../dist/metrics/metrics.js",
+  "../dist/features/files/peer-files.js",
+  "../../content/dist/algorithms.js",
+  import.meta.resolve("@exodus/bytes/multi-byte.js"),
+  new URL("fallback/multi-byte.js", import.meta.resolve("@exodus/bytes/multi-byte.js")),
+].map((path) => new URL(path, import.meta.url));
 
 /** Runs the body of an async function as CommonJS. */
 function run(body: string): Promise<{ stdout: string; stderr: string }> {
@@ -34,7 +43,16 @@ test("[API60] a peer starts without the libraries and the code of features that 
   const libraries = new Set(loaded.flatMap((url) => /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(url)?.[1] ?? []));
   expect(libraries).toContain("yjs");
   expect([...libraries].filter((name) => !LIBRARIES_AT_START.includes(name))).toEqual([]);
-  expect(loaded.filter((url) => ON_DEMAND.test(url))).toEqual([]);
+  expect(loaded).toContain(new URL("../dist/peer/features.js", import.meta.url).href);
+  expect(loaded.filter((url) => ON_DEMAND.some(({ href }) => url.startsWith(href)))).toEqual([]);
+});
+
+// The compiler leaves the output of a moved file behind, so this looks for the source.
+test("[API60] every path in the list of code that loads on demand exists", () => {
+  const sources = ON_DEMAND.map(({ href }) =>
+    href.replace(/^(.*)\/dist\/(.*)/, (_, root, file) => `${root}/src/${file.replace(/js$/, "ts")}`),
+  );
+  expect(sources.filter((href) => !existsSync(new URL(href)))).toEqual([]);
 });
 
 test.each([
