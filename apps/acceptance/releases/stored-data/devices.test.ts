@@ -61,8 +61,8 @@ const UNSENT = [
 
 /** Since 0.9.0, a store also has an orphaned edit, and a removal from a record that has then moved. */
 const UNSENT_SINCE_0_9 = [...UNSENT, "record cards/moved", "record jobs/erased"].sort();
-/** Since 0.10.0, it also has a patch that the record's open document has taken. */
-const UNSENT_SINCE_0_10 = [...UNSENT_SINCE_0_9, "document tasks/hidden", "record tasks/hidden"].sort();
+/** Since 0.10.0, it also has a patch of a record whose document is open. */
+const UNSENT_SINCE_0_10 = [...UNSENT_SINCE_0_9, "record tasks/hidden"].sort();
 const REFUSED = { name: "orders/refused", error: { code: "invalid" } };
 const ORPHAN = { name: "jobs/erased", error: { code: "deleted" } };
 
@@ -72,7 +72,11 @@ const FORGETS_ROWS = "0.7.0";
 const byKey = (records) => Object.fromEntries(records.map(({ name, value }) => [name.split("/")[1], value]));
 const listed = (box) => box.state.items.map(({ kind, name }) => `${kind} ${name}`).sort();
 
+/** In these releases, an open document took the unsent patches of its record. */
+const takesPatches = (release) => isSince("0.10.0", release) && !isSince("0.16.0", release);
+
 function unsentOf(release) {
+  if (takesPatches(release)) return [...UNSENT_SINCE_0_10, "document tasks/hidden"].sort();
   if (isSince("0.10.0", release)) return UNSENT_SINCE_0_10;
   return isSince("0.9.0", release) ? UNSENT_SINCE_0_9 : UNSENT;
 }
@@ -81,7 +85,7 @@ async function upgrade(file, release) {
   const data = temporaryFolder();
   unpackStored(release, "office.db", join(data, "yarrow.db"));
   const validate = { "orders/": ({ after }) => (after?.data?.count < 0 ? "negative" : undefined) };
-  const authorize = () => ({ user: "ann", access: "manage" });
+  const authorize = ({ token }) => ({ user: token, access: "manage" });
   const peer = await startPeer({ data, cluster: "corpus", validate, authorize });
   const wire = await Wire.to(peer);
   const storage = await STORES[file](release);
@@ -161,9 +165,9 @@ describe.for(sweep(CASES.filter(([, release]) => isSince("0.10.0", release))))("
     await expect.poll(async () => (await peer.record("prices/tea")).value).toEqual({ cents: 2 });
   });
 
-  it("[STO38] sends the original of a patch that has lost, although only its document is opened", async () => {
+  it("[STO38] sends a patch that has lost, through its document alone if that has taken it", async () => {
     const { peer, start } = await upgrade(file, release);
-    await start().open("tasks/hidden").saved();
+    await (takesPatches(release) ? start().open("tasks/hidden") : collection(start(), "tasks/")).saved();
     await settle(peer);
     expect((await peer.record("tasks/hidden")).value).toEqual({ owner: "bob" });
     expect(await peer.conflicts({ prefix: "tasks/" })).toMatchObject([{ path: ["owner"], value: "ann" }]);

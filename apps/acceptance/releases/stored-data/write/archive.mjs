@@ -45,7 +45,7 @@ async function writeEarlier() {
   }
   await depot.write("notes", "Monday", { format: "text" });
   await depot.saveVersion("notes", { label: "first" });
-  await depot.write("notes", "Tuesday", { format: "text" });
+  await depot.write("notes", "Tuesday", { format: "text", overwrite: true });
   await depot.addFile("notes", Buffer.from("plan"), { id: "plan" });
   await settle(depot);
   await depot.close();

@@ -35,6 +35,8 @@ const IS_SINCE_0_12 = manifest.version.localeCompare("0.12.0", "en", { numeric: 
 const IS_SINCE_0_13 = manifest.version.localeCompare("0.13.0", "en", { numeric: true }) >= 0;
 /** Followers keep search marks since 0.14.0. */
 const IS_SINCE_0_14 = manifest.version.localeCompare("0.14.0", "en", { numeric: true }) >= 0;
+/** Since 0.16.0, a device stores calls instead of edits, and an open document does not take an unsent patch. */
+const IS_SINCE_0_16 = manifest.version.localeCompare("0.16.0", "en", { numeric: true }) >= 0;
 /** It wins against every device. */
 const HIGHEST_CLIENT = 2 ** 32 - 1;
 const refuseNegative = ({ after }) => (after?.data?.count < 0 ? "negative" : undefined);
@@ -142,13 +144,14 @@ async function forgetTeam({ client }) {
   await outboxes.forget(client, "team/");
 }
 
-/** A record's open document takes an unsent patch, and then Bob's concurrent value. Only the original has the patch's. */
+/** A patch loses to Bob's concurrent value. If the record's open document takes both, only the original has the patch's. */
 async function hidePatches() {
   await editAs(office, "tasks/hidden", HIGHEST_CLIENT, "bob", (doc) => doc.getMap("data").set("owner", "bob"));
   const { update } = await office.show("tasks/hidden");
   for (const { tasks, task } of devices) {
     await until(() => [tasks, task].every(({ state }) => state.connection === "offline"));
     await tasks.patch("tasks/hidden", { owner: "ann" });
+    if (IS_SINCE_0_16) continue;
     await until(() => task.doc.getMap("data").get("owner") === "ann");
     Y.applyUpdate(task.doc, update);
   }

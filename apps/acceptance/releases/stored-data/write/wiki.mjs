@@ -7,7 +7,7 @@ import { serialize } from "node:v8";
 import { settle, site } from "./sites.mjs";
 import { hooksOf } from "./table.mjs";
 
-const MARKDOWN = { format: "markdown" };
+const MARKDOWN = { format: "markdown", overwrite: true };
 
 export async function writeWiki() {
   const names = ["stored", "rewritten", "removed", "owed"];
