@@ -84,6 +84,7 @@ if (IS_SINCE_0_11) await writeWiki();
 if (IS_SINCE_0_12) await writeDeletions();
 await writeArchive({ isTrimmed: IS_SINCE_0_13 });
 if (IS_SINCE_0_14) await writeStandby();
+if (!IS_SINCE_0_16) execFileSync(process.execPath, [`${import.meta.dirname}/edits.mjs`], { stdio: "inherit" });
 process.exit(0);
 
 async function fillOffice() {

@@ -91,6 +91,7 @@ export async function editAs(peer, name, client, principal, edit) {
 export async function lineTo(peer) {
   const sockets = new Set();
   let isCut = false;
+  let dropsAnswers = false;
   const server = createServer((near) => {
     if (isCut) return void near.destroy();
     const far = connect(Number(new URL(peer.url).port), "127.0.0.1");
@@ -100,8 +101,9 @@ export async function lineTo(peer) {
     ]) {
       sockets.add(from.setNoDelay());
       from.on("error", () => {}).on("close", () => sockets.delete(from) && to.destroySoon());
-      from.pipe(to);
     }
+    near.pipe(far);
+    far.on("data", (bytes) => dropsAnswers || near.write(bytes));
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   return {
@@ -111,5 +113,6 @@ export async function lineTo(peer) {
       for (const socket of sockets) socket.destroy();
     },
     heal: () => void (isCut = false),
+    dropAnswers: () => void (dropsAnswers = true),
   };
 }
