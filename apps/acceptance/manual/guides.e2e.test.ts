@@ -74,14 +74,14 @@ test("[OPS5] the documented installation steps make the command available", asyn
   ];
   const isIt = '[ "$(command -v yarrow)" = "$PWD/node_modules/.bin/yarrow" ]';
   const whole =
-    page(checkout.join("\n")) + read("install.md").split("\n## ").at(-1) + page(`${isIt}\nyarrow --version`, "0.16.0");
+    page(checkout.join("\n")) + read("install.md").split("\n## ").at(-1) + page(`${isIt}\nyarrow --version`, "0.17.0");
   expect(await followGuide(whole)).toEqual([]);
 });
 
 test("[OPS5] after the documented installation, npm ci starts no build", async () => {
   const commands =
     "npm ci > /dev/null\ntest ! -e node_modules/better-sqlite3/build\nnode_modules/.bin/yarrow --version";
-  expect(await followGuide(page(commands, "0.16.0"))).toEqual([]);
+  expect(await followGuide(page(commands, "0.17.0"))).toEqual([]);
 });
 
 test.each(["install.md", "tiptap.md", "shop.md"])(

@@ -21,7 +21,7 @@ afterEach(() => {
 
 describe("help and version", () => {
   test("[CLI1] --version prints the version alone", async () => {
-    expect(await run(["--version"])).toEqual({ code: 0, stdout: "0.16.0\n", stderr: "" });
+    expect(await run(["--version"])).toEqual({ code: 0, stdout: "0.17.0\n", stderr: "" });
   });
 
   test("[CLI1] --help lists every command, shows where to start and what the exit codes mean", async () => {

@@ -1,2 +1,2 @@
 /** Version of Yarrow. */
-export const VERSION = "0.16.0";
+export const VERSION = "0.17.0";
