@@ -20,7 +20,7 @@ export interface Installed extends Packed {
 }
 
 /** The last release. Its peers, its clients and the examples of its manual must work with the working tree. */
-export const PREVIOUS = { version: "0.15.0", commit: "6e79d06e481ee1621925a4ad43f4ecdba82d7442" };
+export const PREVIOUS = { version: "0.16.0", commit: "e2f388463138fa32ae72e5fcd29999885c4b88d2" };
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 const CACHE = join(process.env["XDG_CACHE_HOME"] ?? join(homedir(), ".cache"), "yarrow-ci", "releases");

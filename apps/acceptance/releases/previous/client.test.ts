@@ -6,7 +6,6 @@ import { collection } from "@yarrow/client/collection";
 import { addFile, uploads } from "@yarrow/client/files";
 import { outbox } from "@yarrow/client/outbox";
 import { TRANSPORTS, Wire, storedText, textOf, useTransport } from "@yarrow/client/test/clients.ts";
-import { inStore, put, stored } from "@yarrow/client/test/collection/collections.ts";
 import { loadPrevious } from "@yarrow/client/test/previous-release.ts";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 import { startPeer, until } from "@yarrow/core/test/peers.ts";
@@ -112,10 +111,6 @@ describe("a device's store", () => {
     await until(() => pending().length > 0 && pending().every(({ stored }) => stored));
   }
 
-  const editedNames = (offline) =>
-    inStore(offline, async ({ edits }) => (await edits.getAll()).flatMap(({ name }) => name ?? []));
-  const codesOf = (box) => box.state.items.map(({ name, error }) => `${name} ${error?.code}`).sort();
-
   it("[API42] is shared by tabs of both releases, and the current outbox sends their work", async () => {
     const { peer, wire, offline, tabs } = await startOffline(previous, current);
     await work(tabs[0], "old");
@@ -139,93 +134,23 @@ describe("a device's store", () => {
     expect(await peer.conflicts()).toEqual([]);
   });
 
-  it("[API42] [COL433] the previous outbox sends typing and files, and is saved only after the patches", async () => {
+  it("[API42] has unsent work of the current release, which the previous outbox sends", async () => {
     const { peer, wire, offline, tabs } = await startOffline(current);
     await work(tabs[0], "new");
     tabs[0].client.close();
 
     wire.mode = "up";
-    const box = previous.outbox(openPage(previous, wire, offline));
-    await expect(box.saved()).rejects.toMatchObject({ code: "storage" });
-    await expect.poll(() => codesOf(box)).toEqual([" storage"]);
-    await expect.poll(() => storedText(peer)).toBe("new Monday");
-    await expect.poll(() => peer.files("note")).toMatchObject([{ filename: "new", complete: true }]);
-
-    await outbox(openPage(current, wire, offline)).saved();
+    await previous.outbox(openPage(previous, wire, offline)).saved();
+    expect(await storedText(peer)).toBe("new Monday");
+    expect(await peer.files("note")).toMatchObject([{ filename: "new", complete: true }]);
     expect((await ordersAt(peer))["orders/1"]).toEqual({ open: true, new: true });
-    await until(() => box.state.saved);
   });
 
-  it("[COL433] a logout in the previous release deletes the unsent patches", async () => {
+  it("[API42] loses its unsent patches at a logout in the previous release", async () => {
     const { offline, tabs } = await startOffline(previous, current);
     await tabs[1].orders.patch("orders/1", { note: "private" });
     tabs[1].client.close();
-    await tabs[0].client.logout();
+    await tabs[0].client.logout({ discard: true });
     expect((await indexedDB.databases()).filter(({ name }) => name.includes(offline))).toEqual([]);
-  });
-
-  it("[COL434] an open list takes over an edit that the previous release stores later", async () => {
-    const { peer, wire, offline, tabs } = await startOffline(previous, current);
-    await tabs[0].orders.patch("orders/1", { note: "late" });
-    tabs[0].client.close();
-    await expect.poll(() => editedNames(offline)).toEqual([]);
-    wire.mode = "up";
-    await tabs[1].orders.saved();
-    expect((await ordersAt(peer))["orders/1"]).toEqual({ open: true, note: "late" });
-  });
-
-  it("[COL434] an edit that a peer has saved without an answer is not applied again", async () => {
-    const peer = await startShop();
-    const wire = await Wire.to(peer);
-    const offline = crypto.randomUUID();
-    const client = openPage(previous, wire, offline);
-    const orders = previous.collection(client, "orders/");
-    await until(() => orders.state.connection === "connected");
-    wire.allow = (bytes, toPeer) => (toPeer ? bytes : 0);
-    await orders.patch("orders/1", { note: "first", lines: ["tea"] });
-    await expect.poll(() => stored(peer, "orders/1")).toMatchObject({ note: "first" });
-    client.close();
-    await put(peer, "orders/1", { note: "second" });
-    expect(await editedNames(offline)).toEqual(["orders/1"]);
-
-    await outbox(openPage(current, peer, offline)).saved();
-    expect(await stored(peer, "orders/1")).toEqual({ open: true, note: "second", lines: ["tea"] });
-    expect(await peer.conflicts()).toEqual([]);
-  });
-
-  it("[COL434] a draft that the previous release has deleted does not reach the peer's records", async () => {
-    const { peer, offline, tabs } = await startOffline(previous);
-    const [{ client, orders }] = tabs;
-    for (const name of ["orders/3", "orders/4"]) {
-      await orders.patch(name, { draft: true });
-      await orders.delete(name);
-    }
-    await orders.patch("orders/4", { again: true });
-    client.close();
-    await outbox(openPage(current, peer, offline)).saved();
-    const first = { "orders/1": { open: true }, "orders/2": { open: false } };
-    expect(await ordersAt(peer)).toEqual({ ...first, "orders/4": { again: true } });
-    expect(await peer.conflicts()).toEqual([]);
-  });
-
-  it("[COL435] a damaged edit is reported and kept until it is discarded, and the others are sent", async () => {
-    const { peer, offline, tabs } = await startOffline(previous);
-    for (const name of ["orders/1", "orders/2"]) await tabs[0].orders.patch(name, { note: "x" });
-    tabs[0].client.close();
-    const damaged = await inStore(offline, async ({ edits }) => {
-      const edit = (await edits.getAll()).find(({ name }) => name === "orders/1");
-      edits.put({ ...edit, update: edit.update.slice(0, 5) }, edit.id);
-      edits.put(null, "lost");
-      return [edit.id, "lost"];
-    });
-    const storedKeys = () => inStore(offline, ({ edits }) => edits.getAllKeys());
-
-    const box = outbox(openPage(current, peer, offline));
-    await expect.poll(() => codesOf(box)).toEqual([" storage", "orders/1 storage"]);
-    expect(await ordersAt(peer)).toEqual({ "orders/1": { open: true }, "orders/2": { open: false, note: "x" } });
-    expect(await storedKeys()).toEqual(expect.arrayContaining(damaged));
-    for (const item of box.state.items) await box.discard(item);
-    await box.saved();
-    await expect.poll(storedKeys).toEqual([]);
   });
 });

@@ -53,22 +53,11 @@ export class Site {
   }
 
   async start(release: Release, ...flags: string[]): Promise<void> {
-    await this.#spawn(release, flags).lines(1);
-  }
-
-  /** Expects the daemon to end by itself with an error, and returns its log. */
-  async failToStart(release: Release): Promise<string> {
-    const daemon = this.#spawn(release, []);
-    expect(await daemon.exited()).not.toBe(0);
-    return daemon.stderr;
-  }
-
-  #spawn(release: Release, flags: readonly string[]): Running {
     this.#release = release;
     const command = this.#cluster.commands[release];
     const words = ["serve", "--data", this.#data, "--listen", this.#address, ...this.#cluster.flags, ...flags];
     this.#daemon = new Running(spawn(process.execPath, [command, ...words], { env: environmentWith({}) }));
-    return this.#daemon;
+    await this.#daemon.lines(1);
   }
 
   /** Sends SIGTERM, and expects the daemon to end without an error. */

@@ -3,8 +3,10 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { loadPrevious } from "@yarrow/client/test/previous-release.ts";
 import { until } from "@yarrow/core/test/peers.ts";
+import { VERSION } from "@yarrow/peer/src/version.ts";
 import { Workbench } from "@yarrow/peer/test/helpers/command.ts";
 import { LIMIT_MS } from "@yarrow/testing/run";
+import { PREVIOUS } from "../releases.ts";
 import { Site, prepareCluster } from "./daemons.ts";
 
 const EQUAL = ["wait", "--equal", "--timeout", "2m"];
@@ -86,39 +88,37 @@ describe.for([
     await Promise.all([ephemeral.stop(), resume]);
     await expectWork(lasting);
   });
+
+  it("[STO411] a new peer starts from a database transfer", async () => {
+    const [giver, receiver] = [await Site.create(cluster), await Site.create(cluster)];
+    await giver.start(from, "--database-transfer");
+    await write(giver, { name: "orders/1", value: { paid: true } });
+    await receiver.start(to, "--database-transfer", "--ephemeral", "2m", "--peer", giver.url);
+    await receiver.logged("starting from a copy");
+    await receiver.yarrow(...EQUAL);
+    expect(await receiver.records("orders/")).toEqual({ "orders/1": { paid: true } });
+    expect(await receiver.yarrow("backup", join(bench.folder, `${to}.backup`))).toMatchObject({ schema: 1002 });
+  });
 });
 
-it("[STO410] the previous release refuses an upgraded folder, and leaves it as it was", async () => {
+it("[HND25] a data folder is upgraded and rolled back, and keeps its records and settings", async () => {
   const site = await Site.create(cluster);
-  await site.start("previous");
+  await site.start("previous", "--history", "30d");
   await write(site, { name: "orders/1", value: { paid: true } });
   await site.stop();
-  await site.start("current", "--history", "30d");
-  await write(site, { name: "orders/2", value: { paid: false } });
-  await site.stop();
-  expect(await site.failToStart("previous")).toContain("has schema 2");
   await site.start("current");
   await site.logged("a setting was left out");
-  expect(await site.yarrow("status")).toMatchObject({ problems: [] });
+  expect(await site.yarrow("status")).toMatchObject({ version: VERSION, problems: [] });
+  await write(site, { name: "orders/2", value: { paid: false } });
+  await site.stop();
+  await site.start("previous");
+  await site.logged("a setting was left out");
+  expect(await site.yarrow("status")).toMatchObject({ version: PREVIOUS.version, problems: [] });
   expect(await site.records("orders/")).toEqual({ "orders/1": { paid: true }, "orders/2": { paid: false } });
 });
 
-it.for([
-  ["previous", "current", "starting from a copy"],
-  ["current", "previous", "it has another schema"],
-])("[STO411] a database transfer from the %s release to the %s one logs: %s", async ([from, to, outcome]) => {
-  const [giver, receiver] = [await Site.create(cluster), await Site.create(cluster)];
-  await giver.start(from, "--database-transfer");
-  await write(giver, { name: "orders/1", value: { paid: true } });
-  await receiver.start(to, "--database-transfer", "--ephemeral", "2m", "--peer", giver.url);
-  await receiver.logged(outcome);
-  await receiver.yarrow(...EQUAL);
-  expect(await receiver.records("orders/")).toEqual({ "orders/1": { paid: true } });
-  const { schema } = await receiver.yarrow("backup", join(bench.folder, `${to}.backup`));
-  expect(schema).toBe(to === "current" ? 1002 : 1001);
-});
-
-it("[API29] today's command appends to the root body at a peer of the previous release", async () => {
+it("[API29] today's command works with a peer of the previous release", async () => {
+  expect(VERSION).not.toBe(PREVIOUS.version);
   const site = await Site.create(cluster);
   await site.start("previous");
   expect(await site.yarrowOf("current", "append", "log", "one")).toMatchObject({ root: "body" });

@@ -8,7 +8,7 @@ const EQUAL = ["wait", "--equal", "--timeout", "2m"];
 const bench = new Workbench();
 afterAll(() => bench.clean());
 
-it("[CNF390] a peer of the previous release keeps the conflicts of a joined word", async () => {
+it("[CNF383] [HND25] both releases list and keep the conflicts of a joined word", async () => {
   const cluster = await prepareCluster(bench.folder);
   const [office, ward, old] = [await Site.create(cluster), await Site.create(cluster), await Site.create(cluster)];
   const put = (site, name, dose) =>
@@ -32,9 +32,10 @@ it("[CNF390] a peer of the previous release keeps the conflicts of a joined word
   await old.start("previous", "--no-discovery", "--peer", office.url);
   const patch = (site, room) => site.request("PATCH", "/documents/plan?root=data", { room });
   await apart(old, () => Promise.all([patch(old, 1), patch(office, 2)]));
-  await until(async () => (await listAt(old, "plan")).length > 0);
-  const [own, ...others] = await listAt(old, "plan");
-  expect([own.path, others]).toEqual([["room"], []]);
+  await until(async () => (await listAt(old, "plan")).length === 3);
+  expect(await wordsAt(old, "plan")).toEqual(["15", "20"]);
+  const own = (await listAt(old, "plan")).find(({ word }) => word === undefined);
+  expect(own.path).toEqual(["room"]);
   await old.request("DELETE", `/conflicts/plan?conflict=${own.id}`);
   await old.yarrow("rename", "plan", "moved");
   await until(async () => (await listAt(ward, "moved")).length === 2);

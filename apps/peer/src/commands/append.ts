@@ -28,8 +28,6 @@ interface AppendOptions extends ControlOptions {
 const TIMEOUT_MS = 10_000;
 /** The control socket accepts no longer lines. Larger content should come from an editor. */
 const LINE_BYTES_MAX = 16 * 1024;
-/** The release whose peers give a new document the root `text` unless the request names one. */
-const CREATES_ROOT_TEXT = "0.15.0";
 
 export function defineAppend(command: Command, end: (code: ExitCode) => void): void {
   command
@@ -80,13 +78,8 @@ async function append(name: string, line: string, options: AppendOptions): Promi
     // A token that is limited to some documents may append to them, but may not read the status.
     const status = await statusFor(peer, name).catch(() => undefined);
     const before = copies === undefined ? status?.copies : undefined;
-    const wanted = options.root ?? (status?.version === CREATES_ROOT_TEXT ? "body" : undefined);
-    const query = { root: wanted, timeoutMs: timeout, ...(copies === undefined ? {} : { copies }) };
-    const {
-      token,
-      others,
-      root = wanted ?? "",
-    } = await peer.ask("POST /documents/{name}", { name, query, body: line });
+    const query = { root: options.root, timeoutMs: timeout, ...(copies === undefined ? {} : { copies }) };
+    const { token, others, root = "" } = await peer.ask("POST /documents/{name}", { name, query, body: line });
     // A degraded peer acknowledges without replicas, and counts the edits for which it did not wait.
     const skips = before !== undefined && before.skipped !== (await statusFor(peer, name)).copies.skipped;
     const reached = copies ?? (skips ? 0 : (before?.wanted ?? 0));

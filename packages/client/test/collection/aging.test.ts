@@ -165,7 +165,6 @@ describe.each(BACKENDS.slice(0, 2))("%s", (_, create) => {
       const device = await startShop(create());
       const first = device.openPage(loads);
       await first.visit("lines/", A);
-      // An open page of the current release would take the edit over, and the other's outbox would show its mark.
       await expect.poll(device.rowNames).toEqual(expect.arrayContaining(ALL_OF_A.names));
       first.client.close();
       const offline = device.openPage(other, { isOnline: false });
@@ -175,31 +174,6 @@ describe.each(BACKENDS.slice(0, 2))("%s", (_, create) => {
       expect(await stored(device.peer, "lines/a/1")).toEqual({ ...A, note: "unsent" });
       expect(await device.readOffline(CURRENT, "lines/", A)).toEqual(ALL_OF_A);
       expect((await device.readOffline(PREVIOUS, "lines/", A)).names).toEqual(ALL_OF_A.names);
-    });
-
-    it("[FLT3] its outbox lists a patch that was made while the last saved one was leaving the store", async () => {
-      const device = await startShop(create());
-      const page = device.openPage(CURRENT);
-      const lines = await page.open("lines/");
-      const { entries, journal } = engineOf(page.client).offline;
-      const fold = entries.fold.bind(entries);
-      const closed = Promise.withResolvers();
-      const folding = vi.spyOn(entries, "fold").mockImplementation(async (changes) => {
-        const delta = await fold(changes);
-        if (delta.entries.get("lines/a/1")?.pending.calls.length !== 0) return delta;
-        folding.mockRestore();
-        await lines.patch("lines/a/2", { note: "unsent" });
-        // The page leaves at the end of this fold, before the next one.
-        vi.spyOn(journal, "remove").mockImplementationOnce(async () => closed.resolve(page.client.close()));
-        return delta;
-      });
-      await lines.patch("lines/a/1", { note: "saved" });
-      await closed.promise;
-
-      const box = PREVIOUS.outbox(device.openPage(PREVIOUS).client);
-      await expect.poll(() => box.state.loaded).toBe(true);
-      expect(await stored(device.peer, "lines/a/2")).toEqual(A);
-      expect(box.state).toMatchObject({ saved: false, items: [{ name: "", error: { code: "storage" } }] });
     });
 
     it("[COL99] its expiry spares a selection", async () => {

@@ -170,7 +170,7 @@ describe("stores in other layouts", () => {
     await visit(TITLED);
     const newer = await takeSelections(offline);
     const records = { 1: { ...CARD, note: "new" }, 2: { ...CARD, title: "Visit" } };
-    // The second round stands for a tab that writes this layout again.
+    // The second round meets rows that have been converted before.
     for (const copies of [[newer, older], [older]]) {
       await inStore(offline, ({ rows }) => {
         rows.put(new Map(copies.flatMap(({ list }) => [...list])), 0);

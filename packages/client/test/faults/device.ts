@@ -211,8 +211,6 @@ export class Device {
     await this.healNetwork();
     await this.until("storage stays busy", () => !this.pages.some(({ storage }) => storage.isBusy));
     await this.checkLogouts();
-    // The previous release cannot send the patches of this one.
-    this.release = "current";
     for (const user of USERS) this.openPage(user);
     const pages = this.pages.filter(({ isEnded }) => !isEnded);
     const isListed = (change) =>
@@ -220,13 +218,7 @@ export class Device {
     // A file waits for as long as its name has no record.
     const isMissing = (name) => !isAlive(incarnationAt(this.peers[0], name));
     const hasEnded = ({ kind, name, error }) => name && (isFinal(error) || (kind === "file" && isMissing(name)));
-    const listsPatch = (user) =>
-      pages.some((one) => one.user === user && one.box.state.items.some(({ kind, name }) => kind === "record" && name));
-    // The previous release lists the patches that stay in this one's queue as one item without a name.
-    const standsForQueue = ({ release, user }, { kind, name, error }) =>
-      release === "previous" && kind === "record" && name === "" && error?.code === "storage" && listsPatch(user);
-    const isDone = (page) =>
-      page.box.state.loaded && page.box.state.items.every((item) => hasEnded(item) || standsForQueue(page, item));
+    const isDone = ({ box }) => box.state.loaded && box.state.items.every(hasEnded);
     await this.until("an outbox does not finish", () => pages.every(isDone));
     await Promise.all(this.#checks);
     await settle(...this.peers);

@@ -54,8 +54,6 @@ const ALLOWED_KEYS = [
   "keep_deleted",
   "pruned_through",
   "pruned_through_ms",
-  // Nothing reads these, but a giver may have them; see `removal-marks.ts`.
-  "removed_after *",
   "scrub",
   "swept_through",
   "unreadable:*",

@@ -23,7 +23,7 @@ import { FREE_BYTES_MIN, readFreeBytes } from "../store/startup/boot-check.ts";
 import { clearMarks, wasUsed } from "../store/damage/damage-mark.ts";
 import { DATABASE_FILE, isHalfRestored } from "../store/database-file.ts";
 import { lockFolders } from "../store/startup/lock.ts";
-import { SCHEMA_NEWEST, SCHEMA_SAME_TABLES } from "../store/migrations.ts";
+import { SCHEMA_NEWEST } from "../store/migrations.ts";
 import type { CheckCopy } from "./check-copy.ts";
 import { findGiver } from "./find-giver.ts";
 import type { SearchOptions } from "./find-giver.ts";
@@ -88,7 +88,7 @@ async function transfer(options: ReceiverOptions, hooks: ReceiverHooks): Promise
   const { url, clusterId, incoming } = await findGiver(options, hooks.openCredentials(), {
     version: TRANSFER_VERSION,
     clusterId: options.cluster ?? options.defaultCluster,
-    schema: SCHEMA_SAME_TABLES,
+    schema: SCHEMA_NEWEST,
     schemaMax: SCHEMA_NEWEST,
     keepsDeleted: (options.config.keepDeleted ?? 0) > 0,
     wantsProjection: options.query !== false,

@@ -7,11 +7,11 @@
  */
 import { YarrowError } from "@yarrow/protocol";
 
-/** A header of the answer to `OPTIONS`. Raise its value together with the oldest release. */
+/** A header of the answer to `OPTIONS`. Raise its value when the commands no longer work with every release that sends it. */
 export const API_MARK = { header: "yarrow-api", value: "1" } as const;
 
 /** The oldest release whose answers have everything that the commands read. */
-const OLDEST_RELEASE = "0.15.0";
+const OLDEST_RELEASE = "0.16.0";
 
 /** Errors: YARROW_PROTOCOL_UNSUPPORTED. */
 export function assertSupportedRelease(release: string): void {

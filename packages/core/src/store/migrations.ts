@@ -34,7 +34,7 @@ export const MIGRATIONS: readonly Migration[] = [
 /** The schema version that this release writes. */
 export const SCHEMA_NEWEST = MIGRATIONS.at(-1)?.version ?? 0;
 
-/** The oldest version whose tables and rows need no change. A database transfer gives such a copy the newest one. */
+/** The oldest version whose tables and rows need no change, so that its backups can be read as they are. */
 export const SCHEMA_SAME_TABLES = 1;
 
 /**

@@ -31,14 +31,18 @@ async function queueTwo(giver, options) {
 }
 
 /** Makes requests without starting a peer for each. */
-async function requestCopies(giver, count) {
+async function requestCopies(giver, count, schema = SCHEMA_NEWEST) {
   const options = checkOptions({ data: temporaryFolder(), peers: [giver.url] });
   const credentials = createCredentials(options.folder, options.trust, options.log, options);
-  const request = { version: TRANSFER_VERSION, schema: SCHEMA_NEWEST, keepsDeleted: false, wantsProjection: false };
+  const request = { version: TRANSFER_VERSION, schema, keepsDeleted: false, wantsProjection: false };
   const offers = [];
   while (offers.length < count) offers.push(await findGiver(options, credentials, request));
   return offers;
 }
+
+it.each([SCHEMA_NEWEST - 1, SCHEMA_NEWEST + 1])("[STO411] a request for the schema %i is declined", async (schema) => {
+  await expect(requestCopies(await startGiver(), 1, schema)).rejects.toThrow("it has another schema");
+});
 
 it("[DBT6] the giver queues requests, declines those beyond its limit, and keeps serving", LONG, async () => {
   const giver = await startGiver();

@@ -27,18 +27,18 @@ async function imitate({ status = 200, version = "", headers = {} }) {
   return { client, requests };
 }
 
-it.each(["0.2.0", "0.9.0", "0.14.0"])("[API29] a command changes nothing at a peer of %s", async (version) => {
+it.each(["0.2.0", "0.9.0", "0.15.0"])("[API29] a command changes nothing at a peer of %s", async (version) => {
   const { client, requests } = await imitate({ version });
   await expect(client.delete("a")).rejects.toMatchObject({
     code: "YARROW_PROTOCOL_UNSUPPORTED",
-    message: `the peer runs Yarrow ${version}, but this command needs 0.15.0 or later`,
+    message: `the peer runs Yarrow ${version}, but this command needs 0.16.0 or later`,
     hint: expect.stringContaining("Restart the peer with this release"),
   });
   expect(requests).not.toContain(DELETE);
 });
 
 it.each([
-  { version: "0.15.0" },
+  { version: "0.16.0" },
   { version: "0.100.0" },
   { version: "1.0.0" },
   { status: 401 },

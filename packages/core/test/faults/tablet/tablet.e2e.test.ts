@@ -2,7 +2,6 @@
 import { afterAll, beforeAll, expect, it, onTestFailed } from "vitest";
 import { launchBrowser } from "@yarrow/browsers/chromium";
 import { seeds } from "@yarrow/testing/rounds";
-import { waitUntil } from "../sites.ts";
 import { serveSite } from "./site.ts";
 import { runSteps } from "./steps.ts";
 import { NOTES, Tablet } from "./tablet.ts";
@@ -48,22 +47,6 @@ it("[FLT3] [STO38] the previous client syncs with today's peers, and today's out
 
   await workOffline(tablet);
   for (const tab of [0, 1]) await tablet.load(tab);
-  await tablet.heal();
-  expect(await tablet.verify()).toEqual([]);
-});
-
-it("[FLT3] the previous client lists the patches in a current tab's queue as an item without a name", async () => {
-  const tablet = await startTablet("previous");
-  const stateOf = async (tab) => JSON.parse(await tablet.call(tab, "state"));
-  const unnamed = { kind: "record", name: "", error: expect.stringContaining("cannot be read") };
-  for (const wire of tablet.wires) wire.cut();
-  await tablet.work(0, "record", "jobs/a");
-  await tablet.load(1);
-  await tablet.work(1, "record", "jobs/new");
-  await waitUntil("the current tab has loaded", async () => (await stateOf(1)).loaded);
-  await tablet.load(0, "previous");
-  await waitUntil("the previous tab has loaded", async () => (await stateOf(0)).loaded);
-  expect(await stateOf(0)).toMatchObject({ saved: false, items: [unnamed] });
   await tablet.heal();
   expect(await tablet.verify()).toEqual([]);
 });

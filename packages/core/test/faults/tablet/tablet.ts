@@ -23,7 +23,7 @@ export class Tablet {
   readonly tokens = { valid: 1, issued: 1 };
   /** All work, by its unique word. */
   readonly #ledger = new Map();
-  /** For each load of a tab, its release and the words that the device had stored before. */
+  /** For each load of a tab, the words that the device had stored before. */
   readonly #loads = [];
   #checks = Promise.resolve();
   #origin;
@@ -51,7 +51,7 @@ export class Tablet {
     this.#profile.on("weberror", (event) => this.violations.add(`uncaught: ${event.error().stack}`));
     await this.#profile.exposeFunction("fetchToken", () => String(this.tokens.issued));
     await this.#profile.exposeFunction("claim", (id, own, items) =>
-      this.#check("the state", [...this.#inheritedWords(id, items), ...own], items),
+      this.#check("the state", [...this.#loads[id], ...own], items),
     );
     await this.load(0, release);
     await this.call(0, "openAll", NOTES);
@@ -64,7 +64,7 @@ export class Tablet {
     const page = this.tabs[index]?.page ?? (await this.#profile.newPage());
     this.tabs[index] = { page, release };
     await page.goto(`${this.#origin}/${release}`);
-    const id = this.#loads.push({ release, inherited: this.#storedWords() }) - 1;
+    const id = this.#loads.push(this.#storedWords()) - 1;
     const peers = [this.wires[first].url, this.wires[1 - first].url];
     await page.evaluate(`void (window.app = yarrow.startPage(yarrow, ${JSON.stringify({ id, peers })}))`);
   }
@@ -145,18 +145,6 @@ export class Tablet {
 
   #storedWords() {
     return [...this.#ledger.values()].filter(({ isStored }) => isStored).map(({ word }) => word);
-  }
-
-  /**
-   * The earlier work that an outbox must list by name until it is sent. A tab of the previous release lists the patches and
-   * deletions in a current tab's queue as one item without a name. That queue also takes over those of older tabs.
-   */
-  #inheritedWords(id, items) {
-    const { release, inherited } = this.#loads[id];
-    const isBesideCurrent = release === "previous" && this.tabs.some((tab) => tab.release === "current");
-    const listsQueue = items.some(({ kind, name, code }) => kind === "record" && name === "" && code === "storage");
-    if (!isBesideCurrent || !listsQueue) return inherited;
-    return inherited.filter((word) => !["record", "deletion"].includes(this.#ledger.get(word).kind));
   }
 
   /** Work that is not among `items` must be on a peer. Otherwise one unsent item would mask the loss of all others. */
