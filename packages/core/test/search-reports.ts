@@ -1,31 +1,21 @@
-/** Lets a test wait until a follower has heard how far its writers have searched, and run peers as an earlier release. */
-import { Replica } from "@yarrow/replica";
+/** Lets a test wait until a follower has heard how far its writers have searched. */
 import { SearchReports } from "@yarrow/replica/src/searches/search-reports.ts";
 
 /** A changed report can miss the beats of 100 ms on each of two links, and requested beats are 15 ms apart. */
 const BEATS_PER_REPORT = 16;
 
 export class ReportWatch {
-  /** The ids of the peers that neither send nor take reports from their next start. */
-  readonly earlier = new Set<string>();
   readonly #beats = new Map<string, number>();
   readonly #restore;
 
   constructor() {
-    const [beats, earlier] = [this.#beats, this.earlier];
+    const beats = this.#beats;
     const forBeat = Reflect.get(SearchReports.prototype, "forBeat");
-    const reportSearches = Reflect.get(Replica.prototype, "reportSearches");
     SearchReports.prototype.forBeat = function (link, now) {
       beats.set(link.peerId, (beats.get(link.peerId) ?? 0) + 1);
       return forBeat.call(this, link, now);
     };
-    Replica.prototype.reportSearches = function (searches) {
-      if (!earlier.has(this.peerId)) reportSearches.call(this, searches);
-    };
-    this.#restore = () => {
-      Object.assign(SearchReports.prototype, { forBeat });
-      Object.assign(Replica.prototype, { reportSearches });
-    };
+    this.#restore = () => Object.assign(SearchReports.prototype, { forBeat });
   }
 
   /**

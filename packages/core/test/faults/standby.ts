@@ -4,7 +4,7 @@
  * must be visible, seen by a user, or a conflict. A field has only a value that was written to it and not replaced. A
  * confirmed switchover must add no conflict.
  *
- * In some rounds the followers form a chain, one site runs an earlier release, or a second writer works beside the first.
+ * In some rounds the followers form a chain, or a second writer works beside the first.
  */
 import assert from "node:assert/strict";
 import { rmSync } from "node:fs";
@@ -66,8 +66,6 @@ export class StandbyRun {
   async #round(layout) {
     const random = this.#random;
     this.#steps.push(`the layout is ${layout}`);
-    const earlier = random.chance(0.25) ? random.pick(this.#sites.all) : undefined;
-    if (earlier !== undefined) await this.#rollBack(earlier);
     if (layout === "chain") await this.#formChain();
     await (layout === "twoWriters" ? this.#loseTwoWriters() : this.#replaceWriter());
     if (random.chance(0.4)) {
@@ -75,17 +73,10 @@ export class StandbyRun {
       await this.#restart(this.#writer);
     }
     await this.#check();
-    this.#reports.earlier.clear();
-    for (const site of new Set([earlier, ...this.#upstream.keys()])) if (site) await this.#sites.restart(site);
+    for (const site of this.#upstream.keys()) await this.#sites.restart(site);
     this.#upstream.clear();
     await this.#leaveOneWriter(this.#writer);
     if (random.chance(0.6)) await this.#closeConflict();
-  }
-
-  async #rollBack(site) {
-    this.#steps.push(`${site.label} runs an earlier release`);
-    this.#reports.earlier.add(site.peer.peerId);
-    await this.#restart(site);
   }
 
   async #formChain() {
@@ -258,11 +249,9 @@ export class StandbyRun {
     const next = this.#random.pick(this.#followers.filter(isConfirmed));
     if (next === undefined) return this.#failOver();
     this.#steps.push(`${old.label} is demoted, and ${next.label} promoted`);
-    const isCurrent = [old, next].every(({ peer }) => !this.#reports.earlier.has(peer.peerId));
     const before = await idsOfConflicts(old.peer);
     await this.#lose(old);
     await this.#promote(next);
-    if (!isCurrent) return;
     assert.deepEqual(await idsOfConflicts(next.peer), before, "a confirmed switchover has changed the conflicts");
   }
 

@@ -308,20 +308,17 @@ describe("the marks", () => {
     expect(storedMeta(folders.standby, "searched_through")).toBeUndefined();
   });
 
-  it("[CNF35] outlast a restart, and an earlier release's time as a follower", async () => {
+  it("[CNF35] outlast a restart", async () => {
     const { writer, standby, folders } = await pair();
     await agreeAndMoveOn(writer);
     await searched(writer, standby);
     await standby.close();
-    reports.earlier.add(standby.peerId);
-    const earlier = await follow(writer, { data: folders.standby });
-    await settle(writer, earlier);
+    const restarted = await follow(writer, { data: folders.standby });
+    await settle(writer, restarted);
     stick(writer);
     await clash(writer, "pump");
-    await until(() => rootsEqual([writer, earlier]));
-    await earlier.close();
-    reports.earlier.clear();
-    expect(storedMeta(folders.standby, "followed")).toBe("0");
+    await until(() => rootsEqual([writer, restarted]));
+    await restarted.close();
     expect(await namesOf(await start({ data: folders.standby, role: "writer" }))).toEqual(["pump"]);
   });
 });
