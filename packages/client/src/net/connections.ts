@@ -235,7 +235,7 @@ export class Connection {
     const [channel] = entry;
     this.#noteTurn(id);
     if (kind === OPEN) {
-      this.#multiplexer!.isPaced = payload.length > 0;
+      this.#multiplexer!.isPaced = true;
       this.#opened(id, channel, new TextDecoder().decode(payload.subarray(1)));
     } else if (kind === CLOSE) {
       const [code, reason] = JSON.parse(new TextDecoder().decode(payload)) as [number, string];

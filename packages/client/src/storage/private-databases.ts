@@ -12,7 +12,7 @@ export const SCHEMAS = {
   unmerged: { unmerged: {} },
 };
 
-/** The key of the mark in `edits`, and that of the head in `entries`. Neither is work. */
+/** The key of a mark that `edits` may have, and that of the head in `entries`. Neither is work. */
 export const CALLS_MARK = "calls";
 export const QUEUE_HEAD = 0;
 

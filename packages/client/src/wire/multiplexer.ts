@@ -4,8 +4,8 @@
  * Messages are those of y-websocket. Either side ends it with `CLOSE`, to which the peer adds `[code, reason]`.
  *
  * A client offers pacing with a third element, `1`, and the peer agrees with that byte in its `OPEN`. Both ends then answer
- * an empty `ACK`, and accept short fragments and `AHEAD`. Without that agreement, neither end paces. The caller's
- * identity (`identity.ts`) follows that byte.
+ * an empty `ACK`, and accept short fragments and `AHEAD`. The caller's identity (`identity.ts`) follows that byte.
+ * `HttpSocket` has one channel and makes no offer, so neither end of its connection paces.
  *
  * Invariants
  *

@@ -58,10 +58,6 @@ export class Entries {
     this.#environment = environment;
   }
 
-  get size(): number {
-    return this.#entries.size;
-  }
-
   get(name: string): Pending {
     return this.#entries.get(name)?.pending ?? NOTHING;
   }

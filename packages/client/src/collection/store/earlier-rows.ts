@@ -14,21 +14,20 @@ import { placeRows } from "./write-rows.ts";
 
 const MAPS: KeyRange = [0, 1];
 const COPIES: KeyRange = [[0], [1]];
-/** An id with this beginning names no selection. A tab of the previous release needs it to trust its own. */
+/** An id with this beginning names no selection. */
 const GUARD = "guard:";
 
 export async function hasEarlierRows(store: Reader): Promise<boolean> {
   const [entries, copies] = await Promise.all([readMaps(store), store.getAllKeys(COPIES, 1)]);
-  return copies.length > 0 || !entries.every(isGuard);
+  return copies.length > 0 || entries.length > 0;
 }
 
 /** It keeps every row, because one may have content that no peer has. The next expiry removes the others. */
 export async function convertEarlierRows(store: ObjectStore, isVerified: boolean): Promise<void> {
   if (!(await hasEarlierRows(store))) return;
   const hasAllRows = await convertCopies(store, isVerified);
-  const entries = await readMaps(store);
   const uses = new Map<string, SelectionUse>();
-  for (const [id, { prefix, where, usedAt, isComplete }] of entries.filter((entry) => !isGuard(entry))) {
+  for (const [id, { prefix, where, usedAt, isComplete }] of await readMaps(store)) {
     const other = uses.get(id);
     uses.set(id, {
       selection: { id, prefix, where },
@@ -38,7 +37,7 @@ export async function convertEarlierRows(store: ObjectStore, isVerified: boolean
   }
   await storeSelections(store, [...uses.values()]);
   store.delete(0);
-  store.put(new Map(entries.filter(isGuard)), 1);
+  store.delete(1);
   store.put(true, SURPLUS);
 }
 
@@ -65,9 +64,5 @@ async function convertCopies(store: ObjectStore, isVerified: boolean): Promise<b
 
 async function readMaps(store: Reader): Promise<[string, StoredSelection][]> {
   const maps = await store.getAll<Map<string, StoredSelection>>(MAPS);
-  return maps.flatMap((map) => (map instanceof Map ? [...map] : []));
-}
-
-function isGuard([id]: [string, unknown]): boolean {
-  return id.startsWith(GUARD);
+  return maps.flatMap((map) => (map instanceof Map ? [...map] : [])).filter(([id]) => !id.startsWith(GUARD));
 }
