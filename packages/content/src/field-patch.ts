@@ -195,9 +195,7 @@ function isScalar(value: unknown): boolean {
 }
 
 function append<Key, Value>(lists: Map<Key, Value[]>, key: Key, value: Value): void {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [value]);
-  else list.push(value);
+  lists.getOrInsert(key, []).push(value);
 }
 
 function writeClocks(encoder: encoding.Encoder, clocks: readonly (readonly [number, number])[]): void {

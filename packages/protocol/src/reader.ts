@@ -97,6 +97,7 @@ const HEX = Array.from({ length: 256 }, (_, value) => value.toString(16).padStar
 /** A string that is built by appending takes 32 bytes for each piece until it is joined, so long ones are cut up. */
 const HEX_SLICE_BYTES = 4_096;
 
+/** The client bundles this file, and Safari 16.4 and React Native lack `Uint8Array.prototype.toHex`. */
 export function toHex(bytes: Uint8Array): string {
   if (bytes.length > HEX_SLICE_BYTES) {
     const slices: string[] = [];
@@ -115,7 +116,7 @@ export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
   return true;
 }
 
-/** Converts lowercase hex digits to bytes. */
+/** Converts lowercase hex digits to bytes. For an id, `Uint8Array.fromHex` takes several times as long. */
 export function fromHex(hex: string): Uint8Array {
   const bytes = new Uint8Array(hex.length >> 1);
   for (let i = 0; i < bytes.length; i++) bytes[i] = (digit(hex, 2 * i) << 4) | digit(hex, 2 * i + 1);

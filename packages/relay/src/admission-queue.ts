@@ -62,8 +62,7 @@ export class AdmissionQueue {
   keeps(session: Session, frame: Uint8Array): boolean {
     const reason = this.#reasonFor(session);
     if (reason === undefined && !this.#kept.has(session) && this.#takeTurn(session, frame)) return false;
-    const kept = this.#kept.get(session) ?? { frames: [], bytes: 0 };
-    this.#kept.set(session, kept);
+    const kept = this.#kept.getOrInsert(session, { frames: [], bytes: 0 });
     kept.frames.push(frame);
     kept.bytes += frame.length;
     const queue = reason === undefined ? this.#queueOf(session) : this.#waiting;

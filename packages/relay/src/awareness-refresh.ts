@@ -138,9 +138,7 @@ export class AwarenessRefresh {
   }
 
   #add(name: string, clientId: number, clock: number): void {
-    const clients = this.#waiting.get(name);
-    if (clients === undefined) this.#waiting.set(name, new Map([[clientId, clock]]));
-    else clients.set(clientId, clock);
+    this.#waiting.getOrInsertComputed(name, () => new Map()).set(clientId, clock);
     if (!this.#calledLately.has(name)) this.#due.add(name);
   }
 

@@ -21,9 +21,7 @@ export class Pacer<T> {
 
   /** An item that is already waiting keeps its place. */
   add(name: string, item: T): void {
-    const queue = this.#queues.get(name);
-    if (queue === undefined) this.#queues.set(name, { items: new Set([item]), readyAt: 0 });
-    else queue.items.add(item);
+    this.#queues.getOrInsertComputed(name, () => ({ items: new Set(), readyAt: 0 })).items.add(item);
   }
 
   delete(name: string, item: T): void {

@@ -402,9 +402,7 @@ export class PresenceTable {
   #own(entry: Entry, owner: PresenceOwner): void {
     entry.owner = owner;
     if (typeof owner !== "number") return;
-    let owned = this.#ownedBySession.get(owner);
-    if (owned === undefined) this.#ownedBySession.set(owner, (owned = new Set()));
-    owned.add(entry);
+    this.#ownedBySession.getOrInsertComputed(owner, () => new Set()).add(entry);
   }
 
   /** Leaves `entry.owner` set, because the removal is announced on that owner's behalf. */
@@ -463,9 +461,7 @@ export class PresenceTable {
 }
 
 function mark(marked: Map<string, Set<Entry>>, entry: Entry): void {
-  const entries = marked.get(entry.document.name);
-  if (entries === undefined) marked.set(entry.document.name, new Set([entry]));
-  else entries.add(entry);
+  marked.getOrInsertComputed(entry.document.name, () => new Set()).add(entry);
 }
 
 function bytesOf({ state, brief }: Pick<Entry, "state" | "brief">): number {

@@ -87,9 +87,7 @@ export class SessionTable {
 
   /** Adds a session to its document's audience. */
   join(session: Session): void {
-    let audience = this.#audiences.get(session.name);
-    if (audience === undefined) this.#audiences.set(session.name, (audience = new Audience()));
-    audience.add(session);
+    this.#audiences.getOrInsertComputed(session.name, () => new Audience()).add(session);
   }
 
   /** Removes a session whose connection has closed. */

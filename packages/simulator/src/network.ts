@@ -139,13 +139,11 @@ export class Network {
   /** The delay of one frame, in milliseconds. */
   delay(from: HostName, to: HostName): number {
     const key = from < to ? `${from}>${to}` : `${to}>${from}`;
-    let base = this.#delays.get(key);
-    if (base === undefined) {
+    const base = this.#delays.getOrInsertComputed(key, () => {
       const kind = this.random.between(1, 10);
       const [least, most] = kind <= 5 ? NEAR_MS : kind <= 9 ? FAR_MS : SATELLITE_MS;
-      base = this.random.between(least, most);
-      this.#delays.set(key, base);
-    }
+      return this.random.between(least, most);
+    });
     return base + (this.random.chance(0.2) ? this.random.exponential(base) : 0);
   }
 

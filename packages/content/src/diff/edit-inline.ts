@@ -276,9 +276,7 @@ class InlineEditor {
   }
 
   #push(text: Y.XmlText, operation: Operation): void {
-    const delta = this.#deltas.get(text);
-    if (delta === undefined) this.#deltas.set(text, [operation]);
-    else delta.push(operation);
+    this.#deltas.getOrInsert(text, []).push(operation);
     if (!this.#split.has(text)) this.#last = this.#open = text;
   }
 

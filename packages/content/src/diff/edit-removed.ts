@@ -44,9 +44,7 @@ export class RemovedBlocks {
   #add(block: Block): void {
     const { view } = block;
     for (const key of keysOf(view)) {
-      const queue = this.#byContent.get(key);
-      if (queue === undefined) this.#byContent.set(key, { blocks: [block], next: 0 });
-      else queue.blocks.push(block);
+      this.#byContent.getOrInsert(key, { blocks: [], next: 0 }).blocks.push(block);
     }
     if (isTextblock(view)) return void this.#texts.push(block);
     for (const child of view.children)

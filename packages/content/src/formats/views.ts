@@ -285,9 +285,7 @@ export class Views {
 
   /** Replaces a description by a short id, so that keys do not grow with the depth of the tree. */
   #id(description: string): string {
-    let id = this.#ids.get(description);
-    if (id === undefined) this.#ids.set(description, (id = `#${this.#ids.size};`));
-    return id;
+    return this.#ids.getOrInsertComputed(description, () => `#${this.#ids.size};`);
   }
 
   #withoutDefaults({ type, attrs }: RichNode | RichMark): Attrs {

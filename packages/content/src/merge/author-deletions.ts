@@ -55,12 +55,11 @@ export class AuthorDeletions {
 }
 
 function decode(deletes: SentEdit["deletes"]): IdSet {
-  if (!decoded.has(deletes)) {
+  return decoded.getOrInsertComputed(deletes, () => {
     const all: IdRange[] = [];
     for (const { client, ranges } of deletes)
       for (let at = 0; at < ranges.length; at += 2)
         all.push({ id: Y.createID(client, ranges[at]!), length: ranges[at + 1]! - ranges[at]! });
-    decoded.set(deletes, idSetOf(all));
-  }
-  return decoded.get(deletes)!;
+    return idSetOf(all);
+  });
 }

@@ -302,7 +302,7 @@ class Planner {
 
   #carryAtStart(type: SharedType, copy: SharedType | undefined, { units, ids }: Insertion): void {
     if (copy !== undefined) this.#copyUnits(units, { ...this.#place(copy, undefined, copy._start?.id), ids }, {});
-    else if (isRichText(type)) this.#stranded.set(type, [...(this.#stranded.get(type) ?? []), { units, ids }]);
+    else if (isRichText(type)) this.#stranded.getOrInsert(type, []).push({ units, ids });
   }
 
   /** Returns the id of the first copy. `inherited` is the formatting that the place has. */
@@ -421,8 +421,7 @@ function divide(units: readonly CurrentUnit[]): {
   const gaps = new Map<number, CurrentUnit[]>();
   for (const unit of units) {
     if (!unit.isNew) old.push(unit);
-    else if (gaps.has(old.length)) gaps.get(old.length)?.push(unit);
-    else gaps.set(old.length, [unit]);
+    else gaps.getOrInsert(old.length, []).push(unit);
   }
   return { old, gaps: [...gaps].filter(([, added]) => added.some(({ isLive }) => isLive)) };
 }

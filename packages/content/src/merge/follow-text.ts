@@ -278,14 +278,13 @@ class TextFollower {
   }
 
   #formatsOf(text: SharedType): Formats {
-    if (!this.#formats.has(text)) {
+    return this.#formats.getOrInsertComputed(text, () => {
       const isChanged = (item: Y.Item): boolean =>
         item.deleted ? this.#context.edits.isInBase(item.id) : isOwn(this.#context, item);
       const contents = [...itemsOf(text)].filter(isChanged).map(({ content }) => content);
       const keys = contents.flatMap((content) => (content instanceof Y.ContentFormat ? content.key : []));
-      this.#formats.set(text, Object.fromEntries(keys.map((key) => [key, null])));
-    }
-    return this.#formats.get(text)!;
+      return Object.fromEntries(keys.map((key) => [key, null]));
+    });
   }
 
   /** Refuses a place that is uncertain or that the write removes, and has the result checked against the schema. */

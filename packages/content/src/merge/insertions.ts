@@ -44,8 +44,7 @@ function insertionsIn(place: readonly Y.Item[]): Insertion[] {
   let previous: number | undefined;
   for (const item of place) {
     const { client } = item.id;
-    const found = byClient.get(client) ?? { items: [], isInterrupted: false };
-    byClient.set(client, found);
+    const found = byClient.getOrInsert(client, { items: [], isInterrupted: false });
     found.items.push(item);
     if (item.deleted) continue;
     found.isInterrupted ||= present.has(client) && previous !== client;

@@ -13,7 +13,7 @@ import type { ConcurrentEdits } from "./concurrent-edits.ts";
 import type { MergePlan } from "./merge-plan.ts";
 
 export function guardDraft({ states: { draft, isRepeat, late }, changed }: ConcurrentEdits): void {
-  if (!isRepeat && [...draft.guarded].some((type) => changed.has(type)))
+  if (!isRepeat && !draft.guarded.isDisjointFrom(changed))
     throw staleBase("someone has changed a value that the write replaces, or the structure of a table that it changes");
   if (late !== undefined && !isRepeat) throw staleBase("the write no longer makes the same edit");
 }

@@ -86,7 +86,7 @@ function isRankedHigher({ items }: Insertion, writer: number, rival: number): bo
 
 function contains(whole: Wording, part: Wording): boolean {
   if (part.parts.length === 0 || part.characters > whole.characters) return false;
-  return [...part.marks].every((mark) => whole.marks.has(mark)) && joined(whole).includes(joined(part));
+  return part.marks.isSubsetOf(whole.marks) && joined(whole).includes(joined(part));
 }
 
 function joined({ parts }: Wording): string {

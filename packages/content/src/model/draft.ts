@@ -90,9 +90,7 @@ export class Draft {
   };
 
   link(from: Y.ID, to: Y.ID, length: number): void {
-    const links = this.#links.get(from.client) ?? [];
-    this.#links.set(from.client, links);
-    links.push({ clock: from.clock, length, to });
+    this.#links.getOrInsert(from.client, []).push({ clock: from.clock, length, to });
     this.#isSorted = false;
   }
 

@@ -128,15 +128,12 @@ export class EditorSchema {
   }
 
   /** ProseMirror does not allow a node and a mark with the same name, so one lookup serves both. */
-  readonly defaults = (type: string): Attrs => {
-    let defaults = this.#defaults.get(type);
-    if (defaults === undefined) {
+  readonly defaults = (type: string): Attrs =>
+    this.#defaults.getOrInsertComputed(type, () => {
       const { attrs = {} } = (this.#schema.nodes[type] ?? this.#schema.marks[type])?.spec ?? {};
       const entries = Object.entries(attrs).map(([name, spec]) => [name, (spec.default as unknown) ?? null] as const);
-      this.#defaults.set(type, (defaults = entries.length === 0 ? NO_ATTRS : Object.fromEntries(entries)));
-    }
-    return defaults;
-  };
+      return entries.length === 0 ? NO_ATTRS : Object.fromEntries(entries);
+    });
 
   /** Whether a node may have these children. Nothing is known against a type that the schema lacks. */
   allows(type: string, children: readonly string[]): boolean {

@@ -177,8 +177,7 @@ export class MergedText {
       return splitWords(text, (at) => this.#views[shown.offsets[at]!] !== ALL).map(({ start, end }) => {
         const word = { text: text.slice(start, end), offsets: shown.offsets.slice(start, end) };
         const key = word.offsets.join();
-        if (!known.has(key)) known.set(key, word);
-        return known.get(key)!;
+        return known.getOrInsert(key, word);
       });
     };
     return new Map([BASE, ONE, OTHER, MERGED].map((view) => [view, wordsOf(view)]));

@@ -64,9 +64,7 @@ export class Surplus {
   }
 
   #watched(link: Link, round: number): Watched {
-    const known = this.#byLink.get(link.id);
-    const watched = known ?? { round, current: new Map(), previous: new Map(), told: false };
-    if (known === undefined) this.#byLink.set(link.id, watched);
+    const watched = this.#byLink.getOrInsert(link.id, { round, current: new Map(), previous: new Map(), told: false });
     if (watched.round !== round) {
       watched.round = round;
       watched.previous = watched.current;

@@ -54,7 +54,7 @@ export class UpdateCache {
 
   add(update: CachedUpdate, bytes: Uint8Array, now: number): void {
     this.#all.set(update, this.#pool.hold(bytes));
-    for (const [index, key] of this.#indexes(update)) index.set(key, (index.get(key) ?? new Set()).add(update));
+    for (const [index, key] of this.#indexes(update)) index.getOrInsertComputed(key, () => new Set()).add(update);
     for (const victim of this.#isOverLimit ? this.#evictionOrder(now) : []) if (this.#isOverLimit) this.delete(victim);
   }
 

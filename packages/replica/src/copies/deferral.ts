@@ -87,9 +87,7 @@ function ownSegments(change: StagedChange, authorship: Authorship): Map<Subscrib
   const add = (subscriber: SubscriberId, segment: LogSegment): void => {
     // A deletion later in the batch may have removed the segment from the change.
     if (!present.has(segment) || !authorship.isPresent(subscriber) || !authorship.takesEcho(subscriber)) return;
-    const known = own.get(subscriber);
-    if (known === undefined) own.set(subscriber, new Set([segment]));
-    else known.add(segment);
+    own.getOrInsertComputed(subscriber, () => new Set()).add(segment);
   };
   for (const { subscriber, written } of change.edits) if (written?.own !== undefined) add(subscriber, written.own);
   for (const { segment } of change.promoted) for (const author of authorship.pendingAuthors) add(author, segment);
@@ -120,9 +118,7 @@ function claimedSegments(
 }
 
 function wroteBy(all: Map<SubscriberId, Wrote>, subscriber: SubscriberId): Wrote {
-  let wrote = all.get(subscriber);
-  if (wrote === undefined) all.set(subscriber, (wrote = { edits: 0, updates: [], bytes: 0, takes: 1 }));
-  return wrote;
+  return all.getOrInsert(subscriber, { edits: 0, updates: [], bytes: 0, takes: 1 });
 }
 
 function addUpdate(wrote: Wrote, update: Uint8Array): void {

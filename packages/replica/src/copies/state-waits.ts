@@ -31,7 +31,7 @@ export class StateWaits {
     if (batches.length === 0) return this.#emit({ type: "copies", request, reached: [], failure: undefined });
     const wait: Wait = { request, deadline, batches: new Set(batches) };
     this.#waits.set(request, wait);
-    for (const batch of batches) this.#byBatch.set(batch, (this.#byBatch.get(batch) ?? new Set<Wait>()).add(wait));
+    for (const batch of batches) this.#byBatch.getOrInsertComputed(batch, () => new Set()).add(wait);
   }
 
   /** The batch is confirmed, or needs no copies any more. */

@@ -33,8 +33,7 @@ export class Unconfirmed {
   /** Returns false if a limit on waiting bytes is exceeded. */
   hold(subscriber: SubscriberId, { edits, bytes }: Wrote): boolean {
     const { copiesHeldBytesMax, copiesHeldTotalBytesMax } = this.#config;
-    const held = this.#bySubscriber.get(subscriber) ?? { takes: 0, bytes: 0 };
-    this.#bySubscriber.set(subscriber, held);
+    const held = this.#bySubscriber.getOrInsert(subscriber, { takes: 0, bytes: 0 });
     held.takes++;
     held.bytes += bytes;
     this.#bytes += bytes;

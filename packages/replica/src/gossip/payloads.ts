@@ -49,8 +49,7 @@ export class Payloads {
 
   /** Keeps an encoded broadcast. The caller must not change its bytes afterwards. */
   add(id: ProcessId, ordinal: number, bytes: Uint8Array, now: number): void {
-    let origin = this.#origins.get(id);
-    if (origin === undefined) this.#origins.set(id, (origin = { id, byOrdinal: new Map() }));
+    const origin = this.#origins.getOrInsertComputed(id, () => ({ id, byOrdinal: new Map() }));
     if (origin.byOrdinal.has(ordinal)) return;
     const { length } = bytes;
     const isCopied = length <= COPIED_BYTES_MAX;

@@ -286,9 +286,7 @@ export class Plumtree {
         if (link !== undefined) suspect(link.id, now);
         continue;
       }
-      const ordinals = asked.get(link) ?? new Ordinals();
-      asked.set(link, ordinals);
-      ordinals.add(origin, ordinal);
+      asked.getOrInsertComputed(link, () => new Ordinals()).add(origin, ordinal);
       this.#trees.get(origin)?.pruned.delete(link.id);
     }
     for (const [link, ordinals] of asked) this.#graft(link, ordinals);

@@ -32,9 +32,9 @@ export class SpareCopies {
   }
 
   duplicated(link: Link, origin: ProcessId, now: number): void {
-    const origins = this.#duplicatedAt.get(link) ?? new Map<ProcessId, number>();
+    const origins = this.#duplicatedAt.getOrInsertComputed(link, () => new Map());
     if (origins.size >= SPARE_ORIGINS_MAX) origins.clear();
-    this.#duplicatedAt.set(link, origins.set(origin, now));
+    origins.set(origin, now);
   }
 
   /** Forwards a message now or later. Only a copy that came straight from its origin waits, so delays never add up. */

@@ -148,8 +148,7 @@ function add(
     sum.updates++;
     for (const [principal, bytes] of writersOf(segment, incarnation)) {
       const key = `${source} ${principal}`;
-      const writer = sum.writers.get(key) ?? { principal, source, updates: 0, bytes: 0 };
-      sum.writers.set(key, writer);
+      const writer = sum.writers.getOrInsert(key, { principal, source, updates: 0, bytes: 0 });
       writer.updates++;
       writer.bytes += bytes;
     }

@@ -65,7 +65,7 @@ export class FreshReads {
     }
     if (holds(this.#parts.catalog.entry(token.name, now), token)) return this.#answer(request);
     if (!this.#add(request, { deadline: now + timeoutMs, timeoutMs, until: { token } })) return;
-    this.#byName.set(token.name, (this.#byName.get(token.name) ?? new Set()).add(request));
+    this.#byName.getOrInsertComputed(token.name, () => new Set()).add(request);
   }
 
   startFresh({ request, maxLagMs, timeoutMs }: AwaitFresh, now: number): void {

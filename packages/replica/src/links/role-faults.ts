@@ -91,8 +91,7 @@ export class RoleFaults {
       return false;
     }
     if (otherWriters.length === 0) return true;
-    const lead = this.#leads.get(link) ?? { since: now, roundsWhenEqual: undefined };
-    this.#leads.set(link, lead);
+    const lead = this.#leads.getOrInsert(link, { since: now, roundsWhenEqual: undefined });
     const wereEqual = otherWriters.every((peerId) => (this.#linkTo(peerId)?.equalAt ?? lead.since) > lead.since);
     lead.roundsWhenEqual = wereEqual ? (lead.roundsWhenEqual ?? rounds) : undefined;
     return lead.roundsWhenEqual !== undefined && rounds >= lead.roundsWhenEqual + FURTHER_ROUNDS;

@@ -80,9 +80,7 @@ function partsOf(path: string): string[] {
 }
 
 function idOf(statement: Uint8Array): string {
-  const id = IDS.get(statement) ?? shortHash(statement);
-  IDS.set(statement, id);
-  return id;
+  return IDS.getOrInsertComputed(statement, () => shortHash(statement));
 }
 
 function shortHash(bytes: Uint8Array): string {

@@ -108,7 +108,7 @@ export class MemoryRows {
     if (table === undefined) {
       table = this.#table<ArrivalSequence, number>(compareNumbers, () => 0);
       this.#arrivalsByIncarnation.set(key, table);
-      this.#incarnations.set(document, (this.#incarnations.get(document) ?? new Set()).add(incarnation));
+      this.#incarnations.getOrInsertComputed(document, () => new Set()).add(incarnation);
     }
     return table;
   }

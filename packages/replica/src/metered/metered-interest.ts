@@ -119,9 +119,8 @@ export class MeteredInterest {
   noteReopened(process: ProcessId, keys: Iterable<DocumentKey>, { link, hops }: Pick<Route, "link" | "hops">): void {
     const route = this.#routes.get(process);
     if (!this.#changed.has(process) || route?.hops !== hops || route.link !== link) return;
-    const reopened = this.#reopened.get(process) ?? new Set();
+    const reopened = this.#reopened.getOrInsertComputed(process, () => new Set());
     for (const key of keys) if (route.keys.has(key)) reopened.add(key);
-    this.#reopened.set(process, reopened);
   }
 
   wake(now: number): void {

@@ -101,8 +101,7 @@ export class ConfiguredPeers {
   /** Records which process answered a dial, whether or not a link results. */
   greeted({ dialled }: Link, { processId }: Hello): void {
     if (dialled === undefined || this.#parts.directory.get(dialled)?.configured !== true) return;
-    const answers = this.#answers.get(dialled) ?? { processes: new Set(), repeats: 0 };
-    this.#answers.set(dialled, answers);
+    const answers = this.#answers.getOrInsertComputed(dialled, () => ({ processes: new Set(), repeats: 0 }));
     if (answers.processes.size >= PROCESSES_MAX) answers.processes.clear();
     answers.repeats = answers.processes.has(processId) ? answers.repeats + 1 : 0;
     answers.processes.add(processId);

@@ -116,9 +116,7 @@ export class InterestTable {
     if (this.#keys >= this.#config.interestKeysMax) return this.#setEverything(entry, true);
     entry.keys.add(key);
     this.#keys++;
-    const others = this.#byKey.get(key);
-    if (others === undefined) this.#byKey.set(key, new Set([entry]));
-    else others.add(entry);
+    this.#byKey.getOrInsertComputed(key, () => new Set()).add(entry);
   }
 
   #remove(entry: InterestEntry, key: DocumentKey): void {

@@ -92,11 +92,10 @@ export class JsonView {
   #read(): void {
     const roots = {};
     for (const [name, root] of this.#doc.share) {
-      if (!this.#values.has(root)) {
+      const value = this.#values.getOrInsertComputed(root, () => {
         const kind = kindOfRoot(root);
-        this.#values.set(root, kind && this.#typeValue(root, kind, 1));
-      }
-      const value = this.#values.get(root);
+        return kind && this.#typeValue(root, kind, 1);
+      });
       if (value !== undefined) setField(roots, name, value);
     }
     this.#roots = Object.freeze(roots);

@@ -288,9 +288,10 @@ export class SearchReports {
   }
 
   #state(link: Link): LinkState {
-    const state = this.#links.get(link) ?? { equal: new EqualPositions(), reached: link.hello?.lastSequence ?? 0 };
-    this.#links.set(link, state);
-    return state;
+    return this.#links.getOrInsertComputed(link, () => ({
+      equal: new EqualPositions(),
+      reached: link.hello?.lastSequence ?? 0,
+    }));
   }
 }
 

@@ -24,8 +24,7 @@ export class RelayedReports {
   #size = 0;
 
   take(link: Link, { peerId, name, lastSeenMs, report, reportedMs }: RelayedHealth, now: number): void {
-    const entries = this.#byLink.get(link) ?? new Map<PeerId, Relayed>();
-    this.#byLink.set(link, entries);
+    const entries = this.#byLink.getOrInsertComputed(link, () => new Map());
     if (entries.delete(peerId)) this.#size--;
     if (lastSeenMs === undefined || entries.size >= RELAYED_PER_LINK_MAX || this.#size >= RELAYED_MAX) return;
     this.#size++;

@@ -173,8 +173,6 @@ export class Reporter {
   }
 
   #toldOn(link: Link): Map<PeerId | typeof SELF, Told> {
-    const told = this.#told.get(link) ?? new Map<PeerId | typeof SELF, Told>();
-    this.#told.set(link, told);
-    return told;
+    return this.#told.getOrInsertComputed(link, () => new Map());
   }
 }

@@ -79,8 +79,7 @@ export class Acknowledgements {
     const shown = (client: number): number => starts.get(client) ?? lattice.stateVector.get(client) ?? 0;
     const ahead = [...clocks].filter(([client, clock]) => clock > shown(client));
     if (ahead.length === 0) return;
-    const claims = this.#claims.get(name) ?? new Map<SubscriberId, Map<number, number>>();
-    this.#claims.set(name, claims.set(id, new Map(ahead)));
+    this.#claims.getOrInsertComputed(name, () => new Map()).set(id, new Map(ahead));
   }
 
   /** The state vector to announce to clients. It leaves out edits that still wait for copies. */

@@ -17,7 +17,7 @@ export class EditWatchers {
 
   /** Returns the function that removes the watcher. */
   add(name: string, watcher: EditWatcher): () => void {
-    this.#byName.set(name, (this.#byName.get(name) ?? new Set<EditWatcher>()).add(watcher));
+    this.#byName.getOrInsertComputed(name, () => new Set()).add(watcher);
     return () => {
       const watchers = this.#byName.get(name);
       watchers?.delete(watcher);

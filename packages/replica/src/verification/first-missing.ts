@@ -48,7 +48,7 @@ function entryOf({ catalog, isolation, now }: ComparedReplica, name: string): En
 }
 
 function covers(ours: Entry, { incarnation, fence, lattice }: Entry): boolean {
-  if ([...fence].some((client) => !ours.fence.has(client))) return false;
+  if (!fence.isSubsetOf(ours.fence)) return false;
   if (ours.incarnation !== incarnation) return ours.incarnation > incarnation;
   return ours.lattice.covers({ clocks: lattice.stateVector, deletes: lattice.deletes });
 }

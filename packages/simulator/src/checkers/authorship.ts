@@ -37,9 +37,7 @@ export class Authorship implements Witness {
       if (writer === client) known.clock = Math.max(known.clock, clock);
       else violated("authorship", `a local update of client ${client} holds structs of client ${writer}`);
     }
-    const list = this.#written.get(name);
-    if (list === undefined) this.#written.set(name, [{ update, contribution }]);
-    else list.push({ update, contribution });
+    this.#written.getOrInsert(name, []).push({ update, contribution });
   }
 
   /** Every client in the document must be known, and must have written at least as much as is stored. */

@@ -66,8 +66,7 @@ export class Deletions implements Witness {
   }
 
   shown(peer: SimulatedPeer, { name, incarnation, update }: Deliver): void {
-    let accepted = this.#accepted.get(name);
-    if (accepted === undefined) this.#accepted.set(name, (accepted = new Map<number, Incarnation>()));
+    const accepted = this.#accepted.getOrInsertComputed(name, () => new Map());
     const shown = this.#shownBy(peer, name, incarnation);
     for (const client of contributionOf(update).clocks.keys()) {
       shown.clients.add(client);
@@ -91,8 +90,7 @@ export class Deletions implements Witness {
   }
 
   #shownBy(peer: SimulatedPeer, name: string, incarnation: Incarnation): Shown {
-    let ofPeer = this.#shown.get(peer);
-    if (ofPeer === undefined) this.#shown.set(peer, (ofPeer = new Map<string, Shown>()));
+    const ofPeer = this.#shown.getOrInsertComputed(peer, () => new Map());
     let shown = ofPeer.get(name);
     if (shown?.incarnation !== incarnation) ofPeer.set(name, (shown = { incarnation, clients: new Set() }));
     return shown;
@@ -113,9 +111,7 @@ export class Deletions implements Witness {
   }
 
   #ofPeer(peer: SimulatedPeer): Map<string, Seen> {
-    let seen = this.#seen.get(peer);
-    if (seen === undefined) this.#seen.set(peer, (seen = new Map<string, Seen>()));
-    return seen;
+    return this.#seen.getOrInsertComputed(peer, () => new Map());
   }
 
   #compare(peer: SimulatedPeer, name: string, seen: Seen, row: DocumentRow, pending: number): void {

@@ -47,11 +47,11 @@ export class Origins implements Witness {
   }
 
   #of(name: string): Origin {
-    let origin = this.#origins.get(name);
-    if (origin === undefined) {
-      this.#origins.set(name, (origin = { highest: 0, clients: new Set(), written: new Map<number, Contribution>() }));
-    }
-    return origin;
+    return this.#origins.getOrInsertComputed(name, () => ({
+      highest: 0,
+      clients: new Set(),
+      written: new Map(),
+    }));
   }
 
   #take(name: string, incarnation: Incarnation, contribution: Contribution): void {

@@ -33,9 +33,7 @@ export class Refusals implements Witness {
     if (peer.mayWrite) return this.#grant(client, clock);
     if (clock <= (this.#granted.get(client) ?? 0)) return;
     this.#counters.writesRefused++;
-    let ofPeer = this.#refused.get(peer);
-    if (ofPeer === undefined) this.#refused.set(peer, (ofPeer = new Map<number, Offer>()));
-    ofPeer.set(client, { clock, at: this.#timeline.now });
+    this.#refused.getOrInsertComputed(peer, () => new Map()).set(client, { clock, at: this.#timeline.now });
   }
 
   promoted(peer: SimulatedPeer): void {

@@ -61,9 +61,7 @@ export class Revocations implements Witness {
 
   #accept(disk: Disk, update: Uint8Array): void {
     for (const { client, start, end } of scanUpdate(update).sections) {
-      const accepted = this.#accepted.get(client) ?? [];
-      accepted.push({ start, end, revocations: this.#storedOn(disk) });
-      this.#accepted.set(client, accepted);
+      this.#accepted.getOrInsert(client, []).push({ start, end, revocations: this.#storedOn(disk) });
     }
   }
 
@@ -89,16 +87,14 @@ export class Revocations implements Witness {
   }
 
   #storedOn(disk: Disk): Stored {
-    const known = this.#stored.get(disk);
-    if (known !== undefined) return known;
-    const rows = disk.store.listDocuments({
-      prefix: REVOCATIONS_PREFIX,
-      limit: Number.MAX_SAFE_INTEGER,
-      include: "alive",
+    return this.#stored.getOrInsertComputed(disk, () => {
+      const rows = disk.store.listDocuments({
+        prefix: REVOCATIONS_PREFIX,
+        limit: Number.MAX_SAFE_INTEGER,
+        include: "alive",
+      });
+      return new Map(rows.map(({ name }) => [name, new Map(disk.inspector.document(name)?.clocks)]));
     });
-    const stored = new Map(rows.map(({ name }) => [name, new Map(disk.inspector.document(name)?.clocks)]));
-    this.#stored.set(disk, stored);
-    return stored;
   }
 }
 

@@ -26,8 +26,7 @@ export class Traffic {
     this.bytes += bytes;
     const way = `${from}>${to}`;
     const second = Math.floor(now / 1_000);
-    let known = this.#bySender.get(way);
-    if (known === undefined) this.#bySender.set(way, (known = { second, frames: 0 }));
+    const known = this.#bySender.getOrInsert(way, { second, frames: 0 });
     if (known.second !== second) {
       known.second = second;
       known.frames = 0;

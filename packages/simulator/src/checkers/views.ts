@@ -30,8 +30,7 @@ function findSplit(peers: readonly SimulatedPeer[]): string | undefined {
   for (const peer of peers) {
     const { disk, place, settings, replica } = peer;
     const peerId = disk.store.readPeerId();
-    let member = members.get(peerId);
-    if (member === undefined) members.set(peerId, (member = { place, view: new Set(), discovers: true }));
+    const member = members.getOrInsertComputed(peerId, () => ({ place, view: new Set(), discovers: true }));
     member.discovers &&= settings.discovery;
     for (const link of replica?.status(peer.now()).links ?? []) {
       if (link.state === "open" && link.peerId !== undefined) member.view.add(link.peerId);

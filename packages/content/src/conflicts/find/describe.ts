@@ -98,8 +98,8 @@ class Describer {
       const top = tops.get(container) ?? item;
       tops.set(item, top);
       const key = `${item.id.client} ${placeIdOf(top)}`;
-      if (!groups.has(key)) groups.set(key, { top, pieces: [] });
-      for (const piece of this.#piecesOf(item)) groups.get(key)!.pieces.push(piece);
+      const { pieces } = groups.getOrInsert(key, { top, pieces: [] });
+      for (const piece of this.#piecesOf(item)) pieces.push(piece);
     }
     const editOf = ({ id, parent }: Y.Item): string => JSON.stringify([id.client, (parent as SharedType)._item?.id]);
     const changed = [...new Set(tops.values())].filter((top) => this.#isChange(top));
@@ -169,12 +169,11 @@ class Describer {
   /** The values on top of which the present one of a key was written. */
   #ancestorsOfWinner(entry: Y.Item): Set<Y.Item> {
     const winner = winnerOf(entry);
-    if (!this.#ancestors.has(winner)) {
+    return this.#ancestors.getOrInsertComputed(winner, () => {
       const found = new Set([winner]);
       for (const { origin } of found) if (origin !== null) found.add(findItem(this.#subject.doc, origin) ?? winner);
-      this.#ancestors.set(winner, found);
-    }
-    return this.#ancestors.get(winner)!;
+      return found;
+    });
   }
 
   /** Whether an item has replaced the value of a key, or elements of an array. */
@@ -312,8 +311,7 @@ class Describer {
         const isGuest = isHiddenType && id.client !== type._item!.id.client;
         if (isHiddenType && !isGuest) gap++;
         const key = `${id.client} ${isHiddenType && !isGuest ? "" : gap}`;
-        if (!runs.has(key)) runs.set(key, []);
-        runs.get(key)!.push({ item, at, formats });
+        runs.getOrInsert(key, []).push({ item, at, formats });
       }
     }
     for (const run of runs.values()) {

@@ -45,7 +45,7 @@ export class DroppedEntries {
     this.#histories.clear();
     for (const entry of this.#arrays.size === 0 ? [] : this.#entriesIn(structs)) {
       const keys = this.#arrivals.of(entry.id) === arrival ? this.#arrays.get(entry.array) : undefined;
-      if (keys?.get(entry.key)?.push(entry) === undefined) keys?.set(entry.key, [entry]);
+      keys?.getOrInsert(entry.key, []).push(entry);
     }
     return this.#entriesIn(arrival.isFirst ? [] : rangesOf(arrival.deleted)).flatMap((entry) => {
       const [{ id }, own] = [entry, this.#arrivals.of(entry.id)];
@@ -72,8 +72,7 @@ export class DroppedEntries {
 
   #winnerOver(lost: Entry, arrival: Arrival): Entry | undefined {
     const { array, key, id } = lost;
-    if (!this.#arrays.has(array)) this.#arrays.set(array, this.#entriesByKey(array));
-    const keys = this.#arrays.get(array)!;
+    const keys = this.#arrays.getOrInsertComputed(array, () => this.#entriesByKey(array));
     const live = (keys.get(key) ?? []).filter((entry) => !findItem(this.#doc, entry.id)!.deleted);
     keys.set(key, live);
     const others = live.filter((entry) => this.#arrivals.of(entry.id) !== arrival);
@@ -93,8 +92,7 @@ export class DroppedEntries {
    */
   #basesOf(lost: Entry, winner: Entry): Entry[] {
     const { array, key } = lost;
-    if (!this.#histories.has(array)) this.#histories.set(array, this.#entriesByKey(array));
-    const history = this.#histories.get(array)!.get(key)!;
+    const history = this.#histories.getOrInsertComputed(array, () => this.#entriesByKey(array)).get(key)!;
     // The author of an appended entry had nothing to its right.
     const isAppended = findItem(this.#doc, lost.id)!.rightOrigin === null;
     const end = isAppended ? history.findIndex(({ id }) => Y.compareIDs(id, lost.id)) : history.length;

@@ -204,8 +204,7 @@ function addItem({ containers, entries, dead }: Sets, item: Y.Item, isEntry: boo
 }
 
 function add(ids: Ids, { client, clock }: Y.ID, length: number): void {
-  if (!ids.has(client)) ids.set(client, Ranges.empty());
-  ids.get(client)!.add(clock, clock + length);
+  ids.getOrInsertComputed(client, () => Ranges.empty()).add(clock, clock + length);
 }
 
 function has(ids: Ids, id: Y.ID | null): boolean {

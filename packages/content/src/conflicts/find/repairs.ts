@@ -67,8 +67,7 @@ export class Repairs {
   }
 
   #schemaOf(fragment: SharedType): EditorSchema | undefined {
-    if (!this.#schemas.has(fragment)) this.#schemas.set(fragment, schemaOf(fragment, this.#configured));
-    return this.#schemas.get(fragment);
+    return this.#schemas.getOrInsertComputed(fragment, () => schemaOf(fragment, this.#configured));
   }
 }
 

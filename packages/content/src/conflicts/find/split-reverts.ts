@@ -11,19 +11,16 @@ import { NO_IDENTITY, identityOf } from "../model/identity.ts";
 /** Returns a test for the hidden items that are one of several parts of a revert in their text or array. */
 export function revertFragments(doc: Y.Doc, isHidden: (item: Y.Item) => boolean): (item: Y.Item) => boolean {
   const [reverts, writers] = [new Map<number, boolean>(), new Map<SharedType, number[]>()];
-  const isRevert = (client: number): boolean => {
-    if (!reverts.has(client)) reverts.set(client, isRevertClient(doc, client));
-    return reverts.get(client)!;
-  };
+  const isRevert = (client: number): boolean => reverts.getOrInsertComputed(client, () => isRevertClient(doc, client));
   return ({ id, parent, parentSub }) => {
     if (parentSub !== null) return false;
     const type = parent as SharedType;
-    if (!writers.has(type)) {
+    const reverters = writers.getOrInsertComputed(type, () => {
       const hidden = [...itemsOf(type)].filter((item) => isHidden(item) && !standsAlone(item));
       const clients = [...new Set(hidden.map((item) => item.id.client))];
-      writers.set(type, clients.length > 1 ? clients.filter(isRevert) : []);
-    }
-    return writers.get(type)!.length > 1 && writers.get(type)!.includes(id.client);
+      return clients.length > 1 ? clients.filter(isRevert) : [];
+    });
+    return reverters.length > 1 && reverters.includes(id.client);
   };
 }
 

@@ -26,7 +26,7 @@ export class Successors {
       let run = last.get(id.client);
       if (run?.end !== id.clock || !Y.compareIDs(origin, offsetId(id, -1))) {
         last.set(id.client, (run = { id, length: 0, end: id.clock }));
-        if (origin !== null) this.#runs.set(keyOf(origin), [...(this.#runs.get(keyOf(origin)) ?? []), run]);
+        if (origin !== null) this.#runs.getOrInsert(keyOf(origin), []).push(run);
       }
       run.length += length;
       run.end += length;

@@ -37,9 +37,9 @@ export function withWholeValues(parts: readonly HiddenContent[], edits: KeptEdit
     if (root === null || route === null) return part;
     const types = [edits.kept.get(root) as SharedType, ...route.map(({ id }) => typeIn(itemAt(edits.kept, id))!)];
     const depth = types.findIndex((type, at) => {
-      if (!rewritten.has(type))
-        rewritten.set(type, isRewritten(type, edits, valueAt(present, root, route.slice(0, at))));
-      return rewritten.get(type)!;
+      return rewritten.getOrInsertComputed(type, () =>
+        isRewritten(type, edits, valueAt(present, root, route.slice(0, at))),
+      );
     });
     // An element of an array has no key, so the array around it is set.
     const keyed = route.slice(0, Math.max(depth, 0)).findLastIndex(({ at }) => typeof at === "string");

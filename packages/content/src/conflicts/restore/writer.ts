@@ -93,16 +93,12 @@ export class Writer {
 
   /** Whether a restore has written these characters, as their client id proves. In doubt, it has not. */
   isRestored({ id: { client }, parent }: Y.Item): boolean {
-    if (!this.#restored.has(client)) {
+    return this.#restored.getOrInsertComputed(client, () => {
       const { origin, rightOrigin } = findItem(this.transaction.doc, Y.createID(client, 0)) ?? {};
       const position = positionText(parent as SharedType, undefined, origin, rightOrigin);
       const sources = rangesOf(this.#options.settled ?? idSetOf([]));
-      this.#restored.set(
-        client,
-        sources.some(({ id }) => derivedId([id.client, id.clock], position, 0) === client),
-      );
-    }
-    return this.#restored.get(client)!;
+      return sources.some(({ id }) => derivedId([id.client, id.clock], position, 0) === client);
+    });
   }
 
   #derive(source: unknown, { parent, left, key }: Position, right: Y.Item | null): number {

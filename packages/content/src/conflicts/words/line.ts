@@ -78,8 +78,7 @@ export class Lines {
   }
 
   of(type: SharedType): Line {
-    if (!this.#read.has(type)) this.#read.set(type, new Line(type));
-    return this.#read.get(type)!;
+    return this.#read.getOrInsertComputed(type, () => new Line(type));
   }
 
   /** Undefined if the character has not arrived, or its line is deleted. */

@@ -105,16 +105,14 @@ export class WordPlaces {
   }
 
   #occurrencesOf(wanted: string): readonly Occurrence[] {
-    if (!this.#occurrences.has(wanted)) {
+    return this.#occurrences.getOrInsertComputed(wanted, () => {
       const all = this.lines.all().flatMap((line) => startsOf(wanted, line.text).map((start) => ({ line, start })));
-      const found = (all.length > OCCURRENCES_MAX ? [] : all).map(({ line, start }) => ({
+      return (all.length > OCCURRENCES_MAX ? [] : all).map(({ line, start }) => ({
         line,
         start,
         context: contextOf(line.text, start, start + wanted.length),
       }));
-      this.#occurrences.set(wanted, found);
-    }
-    return this.#occurrences.get(wanted)!;
+    });
   }
 }
 

@@ -8,11 +8,7 @@ import type { Attrs, RichMark, RichNode } from "../../model/nodes.ts";
 export function toEditorNodes(document: RichNode, schema: EditorSchema, seed: () => string): RichNode {
   if (schema.isBlockNote) return toBlockNote(document, uuids(seed()));
   const names = new Map<string, string>();
-  const nameOf = (role: string): string => {
-    let name = names.get(role);
-    if (name === undefined) names.set(role, (name = schema.nameOf(role)));
-    return name;
-  };
+  const nameOf = (role: string): string => names.getOrInsertComputed(role, () => schema.nameOf(role));
   const attrsOf = ({ type, attrs }: RichNode): Attrs => {
     if (attrs === NO_ATTRS) return attrs;
     const entries = Object.entries(attrs).flatMap(([attr, value]) => {

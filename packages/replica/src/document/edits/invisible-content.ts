@@ -92,9 +92,8 @@ function runsOf(text: Y.Text): MarkRun[] {
     const { content, id } = item;
     if (item.deleted) continue;
     if (content instanceof Y.ContentFormat) {
-      const marks = open.get(content.key) ?? [];
+      const marks = open.getOrInsert(content.key, []);
       marks.push({ client: id.client, clock: id.clock, value: JSON.stringify(content.value) });
-      open.set(content.key, marks);
     } else endRuns(true);
   }
   endRuns(false);

@@ -58,9 +58,7 @@ export function writeInsertions(
   for (const [index, insertion] of written.entries()) {
     const digest = digestOf(insertion, then);
     const key = isFew ? index : digest[0]! % CLIENTS_MAX;
-    const group = groups.get(key) ?? [];
-    groups.set(key, group);
-    group.push({ insertion, text: digest.join() });
+    groups.getOrInsert(key, []).push({ insertion, text: digest.join() });
   }
   for (const group of groups.values()) {
     const texts = group.map(({ text }) => text).join(" ");
