@@ -3,7 +3,7 @@
  * encoding, and otherwise it is UTF-8. Nothing is guessed, because code pages cannot be told apart, and a wrong guess
  * would store wrong letters.
  */
-// Node's own decoder takes Windows-1252 for Latin-1 in some versions.
+// Node's own decoder departs from the Encoding Standard for Big5, EUC-KR and Shift_JIS, and gives other letters.
 import { getBOMEncoding, TextDecoder } from "@exodus/bytes/encoding.js";
 import { refusal, refuseNul, withLineFeeds } from "./text-source.ts";
 import type { TextSource } from "./text-source.ts";
