@@ -109,7 +109,7 @@ async function compare(
       if (folded?.incarnation !== row.incarnation) continue;
       const { fingerprint } = pastRecord({ parts: folded.update === undefined ? [] : [folded.update] }, clusterId);
       if (toHex(fingerprint) !== toHex(row.fingerprint)) continue;
-      if ([...fenceOf(row)].every((id) => folded.fence.has(id))) unarchived.delete(row.name);
+      if (fenceOf(row).isSubsetOf(folded.fence)) unarchived.delete(row.name);
       else unarchived.set(row.name, { ...row, fenceAtMs: folded.changedMs });
     }
   }

@@ -56,9 +56,7 @@ export class DeduplicationIndex {
 
   #readOnce(object: LogObject): Promise<void> {
     const { key } = object;
-    const reading = this.#reading.get(key) ?? this.#read(object).finally(() => this.#reading.delete(key));
-    this.#reading.set(key, reading);
-    return reading;
+    return this.#reading.getOrInsertComputed(key, () => this.#read(object).finally(() => this.#reading.delete(key)));
   }
 
   async #read(object: LogObject): Promise<void> {

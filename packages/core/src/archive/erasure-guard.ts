@@ -154,10 +154,7 @@ export class ErasureGuard {
 
   #remember(note: ErasureNote): ErasureNote {
     const document = documentKeyOf(note);
-    const notes = this.#notes.get(document) ?? new Map<string, ErasureNote>();
-    const known = notes.get(noteKey(note)) ?? note;
-    this.#notes.set(document, notes.set(noteKey(note), known));
-    return known;
+    return this.#notes.getOrInsertComputed(document, () => new Map()).getOrInsert(noteKey(note), note);
   }
 
   #forgetOld(): void {

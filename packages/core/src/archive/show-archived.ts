@@ -38,7 +38,7 @@ export async function showArchived(
     at: new Date(at ?? Date.now()),
     state: document === undefined ? "absent" : document.update === undefined ? "deleted" : "alive",
     incarnation: document?.incarnation ?? 0,
-    fingerprint: document === undefined ? "" : Buffer.from(fingerprint).toString("hex"),
+    fingerprint: document === undefined ? "" : fingerprint.toHex(),
     contentDigest: document === undefined ? "" : contentDigest(parts, deleteSet),
     roots: readRoots(parts, deleteSet, as),
     update: parts.length === 0 ? Uint8Array.of(0, 0) : encodeCopy(parts, deleteSet, false),

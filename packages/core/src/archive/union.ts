@@ -127,9 +127,7 @@ function group(rows: readonly ArchiveRow[], { after, through }: KeyRange): Group
   for (const row of rows) {
     const { key, name } = row;
     if (key <= after || key > through) continue;
-    const document = documents.get(name);
-    if (document === undefined) documents.set(name, { key, name, rows: [row] });
-    else document.rows.push(row);
+    documents.getOrInsert(name, { key, name, rows: [] }).rows.push(row);
   }
   return [...documents.values()].sort((a, b) => (a.key < b.key ? -1 : 1));
 }

@@ -118,9 +118,7 @@ export class IssuerSet implements AuthService {
     // Entries for the same provider share one cache, which also survives a reload.
     const remotes = new Map(this.#remotes().map((keys) => [JSON.stringify(keys.source), keys]));
     const remoteKeys = (source: KeySetSource): RemoteKeys => {
-      const keys = remotes.get(JSON.stringify(source)) ?? this.#createRemote(source);
-      remotes.set(JSON.stringify(source), keys);
-      return keys;
+      return remotes.getOrInsertComputed(JSON.stringify(source), () => this.#createRemote(source));
     };
     return listed.map((options) => createIssuer(options, remoteKeys));
   }

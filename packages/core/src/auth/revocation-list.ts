@@ -48,9 +48,7 @@ export class RevocationList {
 
   add(record: Revocation): void {
     const { user, within = "" } = record;
-    const byUser = this.#records.get(within) ?? new Map<string | undefined, Revocation[]>();
-    const list = byUser.get(user) ?? [];
-    this.#records.set(within, byUser.set(user, list));
+    const list = this.#records.getOrInsertComputed(within, () => new Map()).getOrInsert(user, []);
     this.#lengths.add(within.length);
     if (record.before < (list.at(-1)?.before ?? 0)) this.#unsorted.add(list);
     list.push(record);

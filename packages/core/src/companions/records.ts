@@ -122,16 +122,14 @@ export function readLineage(store: RecordStore, name: string): Map<Incarnation, 
   const others = new Map<string, DocumentRow | undefined>();
   for (const row of listAll(store, prefix)) {
     const [own, kind, key = "", number] = row.name.slice(prefix.length).split("/");
-    const lineage = found.get(Number(own)) ?? { begun: [], to: [], from: [], erasures: [], sequence: 0 };
-    found.set(Number(own), lineage);
+    const lineage = found.getOrInsert(Number(own), { begun: [], to: [], from: [], erasures: [], sequence: 0 });
     lineage.sequence = Math.max(lineage.sequence, row.lastSequence);
     if (kind === "erased") {
       lineage.erasures.push({ reach: key === "all" ? "all" : "only", origins: number ? [Number(number)] : [] });
       lineage.erased = widestReach(lineage.erasures);
     }
     if (kind !== "begun" && kind !== "to" && kind !== "from") continue;
-    const other = others.get(key) ?? store.readDocumentByKey(key as DocumentKey);
-    others.set(key, other);
+    const other = others.getOrInsertComputed(key, () => store.readDocumentByKey(key as DocumentKey));
     if (other === undefined) lineage.isIncomplete = true;
     else lineage[kind].push({ name: other.name, incarnation: Number(number) });
   }

@@ -24,8 +24,7 @@ export class Handles {
     const reason = this.#endedBy;
     if (reason !== undefined) return queueMicrotask(() => handle.end(reason));
     this.#bySubscriber.set(subscriber, handle);
-    const sameName = this.#byName.get(handle.name) ?? new Set();
-    this.#byName.set(handle.name, sameName.add(handle));
+    this.#byName.getOrInsertComputed(handle.name, () => new Set()).add(handle);
   }
 
   unregister(handle: HandleLike, subscriber: SubscriberId): void {

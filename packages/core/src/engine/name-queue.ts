@@ -296,11 +296,10 @@ export class NameQueue {
   #add(lane: Lane, names: Iterable<string>, after: ArrivalSequence): void {
     for (const name of names) {
       const sinceMs = this.#scheduler.now();
-      const due = lane.due.get(name) ?? { sinceMs, atMs: Infinity, after, againAfter: after };
+      const due = lane.due.getOrInsert(name, { sinceMs, atMs: Infinity, after, againAfter: after });
       due.atMs = Math.max(due.notBeforeMs ?? 0, Math.min(due.atMs, sinceMs + (lane.handler.delayMs ?? 0)));
       due.after = Math.min(due.after, after);
       due.againAfter = Math.min(due.againAfter, after);
-      lane.due.set(name, due);
       this.#wake(lane, due.atMs);
     }
   }

@@ -23,8 +23,7 @@ export function createAddressResolver(proxy?: LinkProxy): (url: string) => reado
   const answers = new Map<string, Answer>();
   return (url) => {
     if (proxy?.carries(url)) return [PROXIED];
-    const answer = answers.get(url) ?? { addresses: [], refreshAt: 0 };
-    answers.set(url, answer);
+    const answer = answers.getOrInsert(url, { addresses: [], refreshAt: 0 });
     if (performance.now() >= answer.refreshAt) void refresh(url, answer);
     return answer.addresses;
   };

@@ -48,9 +48,8 @@ export class ConflictWatch {
 
   /** A repeated request is ignored. */
   add(name: string, id: SubscriberId, watcher: Watcher): void {
-    const watched = this.#watched.get(name) ?? { watchers: new Map(), state: "idle" };
+    const watched = this.#watched.getOrInsertComputed(name, () => ({ watchers: new Map(), state: "idle" }));
     if (watched.watchers.has(id)) return;
-    this.#watched.set(name, watched);
     watched.watchers.set(id, { ...watcher, incarnation: this.#incarnationOf(name) });
     this.refresh(name);
   }

@@ -134,16 +134,13 @@ export function nameFrame(address: string, frame: Uint8Array): Buffer | undefine
   const payload = payloadOf(frame);
   // A read-only client learns from `syncStatus` that its edits were refused.
   if (payload[0] === HOCUSPOCUS.auth) return undefined;
-  const byAddress = named.get(frame) ?? new Map<string, Buffer>();
-  named.set(frame, byAddress);
-  let made = byAddress.get(address);
-  if (made === undefined) {
+  const byAddress = named.getOrInsertComputed(frame, () => new Map());
+  return byAddress.getOrInsertComputed(address, () => {
     const encoder = encoding.createEncoder();
     encoding.writeVarString(encoder, address);
     const { buffer, byteOffset, byteLength } = buildBinaryFrame(encoding.toUint8Array(encoder), payload);
-    byAddress.set(address, (made = Buffer.from(buffer, byteOffset, byteLength)));
-  }
-  return made;
+    return Buffer.from(buffer, byteOffset, byteLength);
+  });
 }
 
 /** The client's authentication message. */

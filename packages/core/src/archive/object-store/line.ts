@@ -70,9 +70,7 @@ const linesByStore = new Map<string, Line>();
 /** Spaces have their own clients, but share this. A thread keeps one for each store that it has used. */
 export function lineTo(host: string, baseMs: number): Line {
   const store = `${host} ${baseMs}`;
-  const line = linesByStore.get(store) ?? new Line(baseMs);
-  linesByStore.set(store, line);
-  return line;
+  return linesByStore.getOrInsertComputed(store, () => new Line(baseMs));
 }
 
 export class Line {
@@ -103,8 +101,7 @@ export class Line {
   /** Runs a transfer when the line has capacity for it. Each kind and size has its own queue (invariant 5). */
   admit<T>(traffic: Traffic, bytes: number, transfer: () => Promise<T>, signal?: AbortSignal): Promise<T> {
     const name = `${traffic} ${bytes <= SMALL_BYTES ? "small" : bytes <= MEDIUM_BYTES ? "medium" : "large"}`;
-    const queue = this.#queues.get(name) ?? new TransferQueue(this.#baseMs);
-    this.#queues.set(name, queue);
+    const queue = this.#queues.getOrInsertComputed(name, () => new TransferQueue(this.#baseMs));
     return queue.run(bytes, transfer, signal);
   }
 

@@ -88,9 +88,7 @@ function sectionOf(title: string, sections: Sections): Map<string, string> {
     .split(/\s+/)
     .map((word) => clean(word) ?? "");
   const name = (words[0]?.toLowerCase() === "profile" && words.length > 1 ? words.slice(1) : words).join(" ");
-  const section = sections.get(name) ?? new Map<string, string>();
-  sections.set(name, section);
-  return section;
+  return sections.getOrInsertComputed(name, () => new Map());
 }
 
 /**

@@ -37,8 +37,7 @@ export class SpaceCaches {
 
 /** The caches of worker tasks, which know their space only by its data folder and get a new store after each commit. */
 export function taskCaches(folder: string): SpaceCaches {
-  if (!ofTasks.has(folder)) ofTasks.set(folder, new SpaceCaches());
-  return ofTasks.get(folder)!;
+  return ofTasks.getOrInsertComputed(folder, () => new SpaceCaches());
 }
 
 export function closeTaskCaches(folder: string): void {

@@ -16,8 +16,7 @@ export class KeyedSlots<Key> {
 
   /** Runs `job` when one of the key's slots is free. Rejects with the signal's reason if it aborts before that. */
   async run<T>(key: Key, signal: AbortSignal, job: () => Promise<T>): Promise<T> {
-    const lane = this.#lanes.get(key) ?? { running: 0, waiting: new Set() };
-    this.#lanes.set(key, lane);
+    const lane = this.#lanes.getOrInsertComputed(key, () => ({ running: 0, waiting: new Set() }));
     let hasSlot = false;
     const whenFree = (wake: () => void): (() => void) => {
       const begin = (): void => {

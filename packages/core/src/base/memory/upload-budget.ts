@@ -118,8 +118,7 @@ export class UploadBudget {
 
   #grow(held: Held, received: number, bytes: number): boolean {
     if (bytes <= UPLOAD_SMALL_BYTES || held.state === "released") return true;
-    const account = this.#accounts.get(held.user) ?? { bytes: 0, held: new Set() };
-    this.#accounts.set(held.user, account);
+    const account = this.#accounts.getOrInsertComputed(held.user, () => ({ bytes: 0, held: new Set() }));
     account.held.add(held);
     account.bytes += bytes - held.bytes;
     this.#bytes += bytes - held.bytes;

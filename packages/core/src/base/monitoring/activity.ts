@@ -73,9 +73,8 @@ export class Activity {
     for (const { [dimension]: table } of this.#periods.keys()) {
       total += table.cost;
       for (const [key, counts] of table.rows) {
-        const sum = sums.get(key) ?? noCounts();
+        const sum = sums.getOrInsertComputed(key, noCounts);
         for (const field of Object.keys(sum) as (keyof Counts)[]) sum[field] += counts[field];
-        sums.set(key, sum);
       }
     }
     return total;

@@ -6,7 +6,7 @@
  * 2. The thrown value itself may hold secrets, so it is only in `LogLine.error`, which is not enumerable.
  * 3. Nothing here throws, although programs can throw anything, including values that cannot be inspected.
  */
-import { inspect, types } from "node:util";
+import { inspect } from "node:util";
 import { withError } from "./log.ts";
 import type { LogLine } from "./log.ts";
 
@@ -121,9 +121,9 @@ function causesOf(value: unknown): unknown[] {
   return cause === undefined ? parts : [cause, ...parts];
 }
 
-/** Test runners have errors of another realm, which fail `instanceof`. */
+/** Test runners have errors of another realm, which fail `instanceof`. Bun's `DOMException` fails `Error.isError`. */
 function isError(value: unknown): value is Error {
-  return value instanceof Error || types.isNativeError(value);
+  return value instanceof Error || Error.isError(value);
 }
 
 function withoutSecrets(text: string, secrets: readonly string[]): string {

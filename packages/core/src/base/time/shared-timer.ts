@@ -12,7 +12,7 @@ const timers = new Map<number, Timer>();
  * does not keep the process alive.
  */
 export function onInterval(intervalMs: number, listener: () => void): () => void {
-  const timer = timers.get(intervalMs) ?? start(intervalMs);
+  const timer = timers.getOrInsertComputed(intervalMs, start);
   timer.listeners.add(listener);
   return () => {
     if (!timer.listeners.delete(listener) || timer.listeners.size > 0) return;
@@ -24,6 +24,5 @@ export function onInterval(intervalMs: number, listener: () => void): () => void
 function start(intervalMs: number): Timer {
   const listeners = new Set<() => void>();
   const handle = setInterval(() => listeners.forEach((listener) => listener()), intervalMs).unref();
-  timers.set(intervalMs, { handle, listeners });
   return { handle, listeners };
 }

@@ -7,9 +7,8 @@ export class PrefixSets<Item> {
   }
 
   add(prefix: string, item: Item): void {
-    const sets = this.#byLength.get(prefix.length) ?? new Map<string, Set<Item>>();
-    this.#byLength.set(prefix.length, sets);
-    sets.set(prefix, (sets.get(prefix) ?? new Set<Item>()).add(item));
+    const sets = this.#byLength.getOrInsertComputed(prefix.length, () => new Map());
+    sets.getOrInsertComputed(prefix, () => new Set()).add(item);
   }
 
   delete(prefix: string, item: Item): void {

@@ -94,9 +94,9 @@ export function resolveAttributions(attributions: readonly Attribution[]): Autho
 export function writersBy(attributions: readonly Attribution[], fence: ReadonlySet<number>): WritersOf {
   const resolved = new Map<number, Authorship>();
   return ({ principal, update }, incarnation) => {
-    const authorship =
-      resolved.get(incarnation) ?? resolveAttributions(attributionsIn(attributions, String(incarnation), fence));
-    resolved.set(incarnation, authorship);
+    const authorship = resolved.getOrInsertComputed(incarnation, () =>
+      resolveAttributions(attributionsIn(attributions, String(incarnation), fence)),
+    );
     if (authorship.size === 0) return [[principal, update.length]];
     const bytes = new Map<string, number>();
     let unattributed = update.length;

@@ -95,8 +95,8 @@ function obsoleteIn(store: Store, row: DocumentRow, inVersions: ReadonlyMap<stri
       return () => isGone;
     }
     const copies = targets.map((target) => {
-      if (!ledgers.has(target.name)) ledgers.set(target.name, readAttributions(store, target.name));
-      const [ledger, copied] = [ledgers.get(target.name)!, String(target.incarnation)];
+      const ledger = ledgers.getOrInsertComputed(target.name, () => readAttributions(store, target.name));
+      const copied = String(target.incarnation);
       const implied = impliedIn(ledger, copied, fenceOf(store.readDocument(target.name)));
       return byClient([...ledger.filter((copy) => copy.scope === copied), ...implied]);
     });
@@ -105,9 +105,9 @@ function obsoleteIn(store: Store, row: DocumentRow, inVersions: ReadonlyMap<stri
   const tests = new Map<string | undefined, Test>();
   return (attribution) => {
     const { scope } = attribution;
-    if (!tests.has(scope)) tests.set(scope, testFor(scope));
+    const test = tests.getOrInsertComputed(scope, testFor);
     const visible = scope === undefined ? [...inVersions.values()] : [inVersions.get(scope)];
-    return tests.get(scope)!(attribution) && !visible.some((clocks) => overlaps(clocks, attribution));
+    return test(attribution) && !visible.some((clocks) => overlaps(clocks, attribution));
   };
 }
 
@@ -117,8 +117,7 @@ function visibleInVersions(store: Store, name: string): Map<string, Map<number, 
   for (const id of versionSizes(store, name).keys()) {
     const version = readVersion(store, name, id);
     if (version === undefined) continue;
-    const visible = scopes.get(scopeOf(version)) ?? new Map<number, Ranges>();
-    scopes.set(scopeOf(version), visible);
+    const visible = scopes.getOrInsertComputed(scopeOf(version), () => new Map());
     for (const update of version.waiting === undefined ? [version.update] : [version.update, version.waiting]) {
       for (const struct of Y.decodeUpdate(update).structs) {
         if (!(struct instanceof Y.Item) || struct.content instanceof Y.ContentDeleted) continue;
@@ -187,8 +186,7 @@ function byClient(attributions: readonly Attribution[]): Map<number, Ranges> {
 }
 
 function add(clocks: Map<number, Ranges>, client: number, from: number, to: number): void {
-  if (!clocks.has(client)) clocks.set(client, Ranges.empty());
-  clocks.get(client)!.add(from, to);
+  clocks.getOrInsertComputed(client, () => Ranges.empty()).add(from, to);
 }
 
 function overlaps(clocks: ReadonlyMap<number, Ranges> | undefined, { client, from, to }: Attribution): boolean {

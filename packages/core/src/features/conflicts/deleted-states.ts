@@ -52,8 +52,7 @@ export function addDeletedStates(store: Store, name: string, versions: readonly 
   return versions.flatMap((version) => {
     const { incarnation } = version;
     if (!isOfOwnDocument(store, name, version)) return [];
-    if (!own.has(incarnation)) own.set(incarnation, ownDeletedState(store, name, incarnation, versions));
-    const state = own.get(incarnation);
+    const state = own.getOrInsertComputed(incarnation, () => ownDeletedState(store, name, incarnation, versions));
     if (state === undefined || !sharesHistory(version, state.update)) return [];
     const others = readStored(store, name, version).map(({ update }) => update);
     const isKnown = Y.equalSnapshots(Y.snapshot(merged(others)), Y.snapshot(merged([...others, state.update])));

@@ -26,5 +26,5 @@ export function isLateFile({ seen, content }: LateFiles, author: string | null):
 }
 
 export function namesFile(content: string, id: string): boolean {
-  return new RegExp(`(?<![\\w-])${id.replaceAll(/\W/g, "\\$&")}(?![\\w-])`).test(content);
+  return new RegExp(`(?<![\\w-])${RegExp.escape(id)}(?![\\w-])`).test(content);
 }

@@ -337,10 +337,9 @@ export class Backlog {
 
   #add(row: DocumentRow, arrivedMs: number, now: number, since: ArrivalSequence): void {
     if (!this.#getsEvents(row)) return;
-    const queued = this.queue.get(row.key) ?? newlyQueued(row, arrivedMs, now, since);
+    const queued = this.queue.getOrInsertComputed(row.key, () => newlyQueued(row, arrivedMs, now, since));
     queued.lastAt = now;
     queued.isLive = true;
-    this.queue.set(row.key, queued);
   }
 
   #addEarlier(row: DocumentRow, now: number, since: ArrivalSequence): void {

@@ -10,7 +10,7 @@ export function shortHash(...parts: readonly (string | number)[]): string {
 }
 
 export function eventIdOf({ name, incarnation, fingerprint }: DocumentRow): string {
-  return shortHash(name, incarnation, Buffer.from(fingerprint).toString("hex"));
+  return shortHash(name, incarnation, fingerprint.toHex());
 }
 
 export function eventOf(
@@ -28,7 +28,7 @@ export function eventOf(
     type: isAlive(incarnation) ? "document.updated" : ended,
     name,
     incarnation,
-    fingerprint: Buffer.from(row.fingerprint).toString("hex"),
+    fingerprint: row.fingerprint.toHex(),
     erasures: erasure / ERASURE_STEP,
     changedAt: new Date(row.lastArrivalMs),
     token,

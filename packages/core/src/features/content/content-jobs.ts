@@ -343,7 +343,7 @@ function readCurrent(store: SqliteStore, name: string, request?: ContentEdit): C
 function stateOf(row: DocumentRow | undefined): Omit<Current, "parts"> {
   if (row === undefined) return { incarnation: 0, fingerprint: "", changedMs: 0 };
   const { incarnation, lastArrivalMs: changedMs, fence } = row;
-  return { incarnation, fingerprint: Buffer.from(row.fingerprint).toString("hex"), changedMs, fence };
+  return { incarnation, fingerprint: row.fingerprint.toHex(), changedMs, fence };
 }
 
 function readBase(

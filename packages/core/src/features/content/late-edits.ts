@@ -94,7 +94,7 @@ export class LateEdits {
 
   #noteDeletion(removal: Removal): void {
     const { name } = removal;
-    this.#due.set(name, (this.#due.get(name) ?? new Set<Removal>()).add(removal));
+    this.#due.getOrInsertComputed(name, () => new Set()).add(removal);
     this.#parts.onLateDeletion(name);
   }
 

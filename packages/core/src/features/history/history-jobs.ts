@@ -101,7 +101,7 @@ function show(store: SqliteStore, { name, timeMs, wanted }: Extract<HistoryReque
     incarnation,
     changedMs,
     whole: !damaged,
-    fingerprint: Buffer.from(fingerprint).toString("hex"),
+    fingerprint: fingerprint.toHex(),
     aspects: describe({ parts, deleteSet, keepDeleted: store.readKeepDeleted() === "now" }, wanted),
   };
 }

@@ -48,14 +48,12 @@ export class LineageReader {
   /** A reader that sees only the renames and erasures of one document. */
   following(identity: Identity): LineageReader {
     const key = JSON.stringify([identity.origins, identity.clocks && [...identity.clocks]]);
-    let reader = this.#followers.get(key);
-    if (reader === undefined) {
-      reader = new LineageReader(this.#store);
+    return this.#followers.getOrInsertComputed(key, () => {
+      const reader = new LineageReader(this.#store);
       reader.#names = this.#names;
       reader.#identity = identity;
-      this.#followers.set(key, reader);
-    }
-    return reader;
+      return reader;
+    });
   }
 
   /** The records of all documents that have used the name. */
@@ -102,8 +100,7 @@ export class LineageReader {
   /** The origins of all documents that are known to have been in this place. */
   originsOf({ name, incarnation }: NamedIncarnation): readonly Origin[] {
     const { fence, origins } = this.#read(name);
-    if (!origins.has(incarnation)) origins.set(incarnation, originsOf(fence, incarnation));
-    return origins.get(incarnation)!;
+    return origins.getOrInsertComputed(incarnation, () => originsOf(fence, incarnation));
   }
 
   /**
@@ -121,9 +118,7 @@ export class LineageReader {
 
   /** An incarnation that was not renamed is its own destination. Ask for later incarnations first. */
   destinationsOf(start: NamedIncarnation): Destinations {
-    const destinations = this.#known.get(idOf(start)) ?? this.#follow(start);
-    this.#known.set(idOf(start), destinations);
-    return destinations;
+    return this.#known.getOrInsertComputed(idOf(start), () => this.#follow(start));
   }
 
   /** These incarnations and all that were renamed to them, directly or in several steps. */
@@ -215,18 +210,15 @@ export class LineageReader {
   }
 
   #read(name: string): Stored {
-    let stored = this.#names.get(name);
-    if (stored === undefined) {
+    return this.#names.getOrInsertComputed(name, () => {
       const row = this.#store.readDocument(name);
-      stored = {
+      return {
         current: row?.incarnation ?? 0,
         fence: fenceOf(row),
         lineages: readLineage(this.#store, name),
         origins: new Map(),
       };
-      this.#names.set(name, stored);
-    }
-    return stored;
+    });
   }
 }
 

@@ -51,11 +51,10 @@ export function planAuthors(planning: Planning, versions: readonly HeldVersion[]
     );
     for (const [from, carried] of scopes)
       for (const attribution of attributionsOf(from)) wanted.push({ ...attribution, scope: carried });
-    if (!present.has(target.name)) {
+    const { stored, known } = present.getOrInsertComputed(target.name, () => {
       const stored = readAttributions(store, target.name);
-      present.set(target.name, { stored, known: index(stored) });
-    }
-    const { stored, known } = present.get(target.name)!;
+      return { stored, known: index(stored) };
+    });
     // Another document from the same template has the same first edit, under the name of its own user.
     const isTaken = (attribution: Attribution): boolean =>
       reader.originsOf(target).some((origin) => beganWith(origin, attribution.client)) &&
@@ -128,8 +127,7 @@ function index(attributions: readonly Attribution[]): Map<string, Ranges> {
 
 function add(ranges: Map<string, Ranges>, attribution: Attribution): void {
   const key = keyOf(attribution);
-  if (!ranges.has(key)) ranges.set(key, Ranges.empty());
-  ranges.get(key)!.add(attribution.from, attribution.to);
+  ranges.getOrInsertComputed(key, () => Ranges.empty()).add(attribution.from, attribution.to);
 }
 
 function keyOf({ scope, client, user }: Attribution): string {

@@ -89,8 +89,9 @@ function removalsUpstream({ store, reader }: Planning): IsRemoved {
     // The search below takes longer with every rename, so it runs only for the rare version that it can find.
     if (!wasEverRemoved(store, id)) return false;
     const key = idOf(place);
-    if (!sources.has(key)) sources.set(key, formerHolders(reader, place));
-    const abouts = sources.get(key)!.map(({ name, incarnation }) => versionNames(name, incarnation, id).description);
+    const abouts = sources
+      .getOrInsertComputed(key, () => formerHolders(reader, place))
+      .map(({ name, incarnation }) => versionNames(name, incarnation, id).description);
     return [...new Set(abouts)].some((about) => fenceOf(store.readDocument(about)).has(REMOVED_MARK));
   };
 }

@@ -49,6 +49,5 @@ function extentOf(updates: readonly Uint8Array[]): Extent {
 }
 
 function rangesAt(extent: Extent, key: string): Ranges {
-  if (!extent.has(key)) extent.set(key, Ranges.empty());
-  return extent.get(key)!;
+  return extent.getOrInsertComputed(key, () => Ranges.empty());
 }

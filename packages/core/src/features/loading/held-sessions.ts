@@ -154,7 +154,7 @@ export class HeldSessions implements SessionInput {
     const held = this.#take(session);
     if (held === undefined) return;
     this.#names.set(session, held.name);
-    this.#open.set(held.name, (this.#open.get(held.name) ?? new Set()).add(session));
+    this.#open.getOrInsertComputed(held.name, () => new Set()).add(session);
     for (const event of held.events) this.#parts.submit(event);
   }
 

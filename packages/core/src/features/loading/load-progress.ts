@@ -16,8 +16,8 @@ export function reportProgress(signal: AbortSignal, bytes: number): void {
 
 /** Returns the function that removes the listener. */
 export function onProgress(signal: AbortSignal, listener: ProgressListener): () => void {
-  const all = listeners.get(signal) ?? new Set();
-  listeners.set(signal, all.add(listener));
+  const all = listeners.getOrInsertComputed(signal, () => new Set());
+  all.add(listener);
   return () => void all.delete(listener);
 }
 

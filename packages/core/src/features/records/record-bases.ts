@@ -51,7 +51,7 @@ function readSmallRecord(store: Store, name: string): BasedRecord<unknown> | und
 }
 
 function recordOf<Value>(row: DocumentRow, json: string): BasedRecord<Value> {
-  const fingerprint = Buffer.from(row.fingerprint).toString("hex");
+  const fingerprint = row.fingerprint.toHex();
   const base = formatBase({ incarnation: row.incarnation, fingerprint, changedMs: row.lastArrivalMs });
   return { name: row.name, value: JSON.parse(shownValue(json)) as Value, base };
 }

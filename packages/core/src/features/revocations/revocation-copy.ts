@@ -60,9 +60,7 @@ export class RevocationCopy {
       const [json, day] = [JSON.stringify(entry), DAY.exec(entry[0])?.[0]];
       if (day === undefined || this.#known.has(json)) continue;
       this.#known.add(json);
-      const lines = this.#unwritten.get(day) ?? [];
-      this.#unwritten.set(day, lines);
-      lines.push(lineOf(json));
+      this.#unwritten.getOrInsert(day, []).push(lineOf(json));
     }
     for (const day of this.#unwritten.keys()) this.#enqueue(() => this.#append(day));
   }

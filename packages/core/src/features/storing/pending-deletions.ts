@@ -36,14 +36,14 @@ export class PendingDeletions {
   }
 
   #add(name: string): Pending {
-    const all = this.#byName.get(name) ?? new Set<Pending>();
+    const all = this.#byName.getOrInsertComputed(name, () => new Set());
     const { promise: ended, resolve } = Promise.withResolvers<void>();
     const end = (): void => {
       if (all.delete(pending) && all.size === 0) this.#byName.delete(name);
       resolve();
     };
     const pending: Pending = { ended, end, hasBegun: false };
-    this.#byName.set(name, all.add(pending));
+    all.add(pending);
     return pending;
   }
 }

@@ -25,9 +25,7 @@ const POLL_MS = 20;
 const WATCHES = new WeakMap<Slots, SilenceWatch>();
 
 export function watchOf({ slots }: LoadHook): SilenceWatch {
-  const watch = WATCHES.get(slots) ?? new SilenceWatch();
-  WATCHES.set(slots, watch);
-  return watch;
+  return WATCHES.getOrInsertComputed(slots, () => new SilenceWatch());
 }
 
 /** The same hooks, which also report to their watch. */

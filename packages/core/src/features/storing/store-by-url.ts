@@ -18,7 +18,7 @@ export function storeByUrl({ url, secret, content: roots = [] }: StoreByUrlOptio
   const stateOf = async ({ update, editors, loaded, read }: StoreUpdate): Promise<object> => {
     const content = new Map<string, unknown>();
     for (const [root, format] of roots) content.set(root, await read({ root, format }));
-    return { update: Buffer.from(update).toString("base64"), editors, loaded, content: Object.fromEntries(content) };
+    return { update: update.toBase64(), editors, loaded, content: Object.fromEntries(content) };
   };
   return async (request): Promise<StoreAnswer> => {
     const { type, name, revision = null, signal } = request;

@@ -129,7 +129,7 @@ export const documentRoutes = {
       return objectReply({
         ...detail,
         roots: rootsJson(root === undefined ? detail.roots : { [root]: rootOf(detail, root) }),
-        update: withUpdate && Buffer.from(withUpdate.update).toString("base64"),
+        update: withUpdate && withUpdate.update.toBase64(),
       });
     },
   }),

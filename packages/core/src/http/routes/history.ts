@@ -95,7 +95,7 @@ export const historyRoutes = {
         changedAt: past.changedAt?.toISOString() ?? null,
         firstAt: past.firstAt?.toISOString() ?? null,
         whole: past.whole,
-        update: Buffer.from(past.update).toString("base64"),
+        update: past.update.toBase64(),
       });
     },
   }),

@@ -151,8 +151,7 @@ async function startOf(
 }
 
 function listLineOf(context: PollContext, logged: LoggedChange): z.infer<typeof change> {
-  if (!listLines.has(logged.row)) listLines.set(logged.row, lineFor(context, logged, false, true));
-  return listLines.get(logged.row)!;
+  return listLines.getOrInsertComputed(logged.row, () => lineFor(context, logged, false, true));
 }
 
 function lineFor(
@@ -171,6 +170,6 @@ function lineOf({ updates, at, ...rest }: Change, withUpdates: boolean): z.infer
   if (!withUpdates) return line;
   return {
     ...line,
-    updates: updates.map(({ update, ...origin }) => ({ update: Buffer.from(update).toString("base64"), ...origin })),
+    updates: updates.map(({ update, ...origin }) => ({ update: update.toBase64(), ...origin })),
   };
 }

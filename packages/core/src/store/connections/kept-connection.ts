@@ -30,6 +30,5 @@ export function keptConnection<Connection extends Kept>(
   open: () => Connection,
 ): Connection | undefined {
   if (folder !== currentFolder) return undefined;
-  if (!kept.has(folder)) kept.set(folder, open());
-  return kept.get(folder) as Connection;
+  return kept.getOrInsertComputed(folder, open) as Connection;
 }

@@ -7,13 +7,11 @@ let checked = { schema: "", statements: new Set<string>() };
 
 /** A reader makes a new `Connection` for each snapshot, so the statements belong to the database. All SQL is constant. */
 export function prepare<Row>(database: Database.Database, sql: string): Database.Statement<unknown[], Row> {
-  if (!statements.has(database)) statements.set(database, new Map());
-  const prepared = statements.get(database)!;
-  if (!prepared.has(sql)) {
+  const prepared = statements.getOrInsertComputed(database, () => new Map());
+  return prepared.getOrInsertComputed(sql, () => {
     const statement = database.prepare(withOpaqueParameters(sql));
-    prepared.set(sql, statement.reader ? statement.raw(true) : statement);
-  }
-  return prepared.get(sql) as Database.Statement<unknown[], Row>;
+    return statement.reader ? statement.raw(true) : statement;
+  }) as Database.Statement<unknown[], Row>;
 }
 
 /**

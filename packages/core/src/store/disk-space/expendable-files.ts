@@ -27,8 +27,7 @@ export function expendableBytes(folder: string): number {
 export function evictOldest(folder: string): boolean {
   const devices = new Map<string, number | undefined>();
   const deviceOf = (path: string): number | undefined => {
-    if (!devices.has(path)) devices.set(path, fs.statSync(path, { throwIfNoEntry: false })?.dev);
-    return devices.get(path);
+    return devices.getOrInsertComputed(path, () => fs.statSync(path, { throwIfNoEntry: false })?.dev);
   };
   let oldest: Expendable | undefined;
   for (const file of expendables) {

@@ -159,11 +159,6 @@ export class DocumentStatements {
     const order = start === "from" ? ">=" : ">";
     const sql = `${SELECT_FENCED} WHERE name ${order} ? ${end ? "AND name < ?" : ""} ${FILTERS[include]}
       ORDER BY name LIMIT ?`;
-    let query = this.#lists.get(sql);
-    if (query === undefined) {
-      query = this.#connection.query<FencedDocument>(sql);
-      this.#lists.set(sql, query);
-    }
-    return query;
+    return this.#lists.getOrInsertComputed(sql, () => this.#connection.query<FencedDocument>(sql));
   }
 }

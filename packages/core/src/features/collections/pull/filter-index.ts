@@ -13,9 +13,7 @@ export class FilterIndex<Item extends Holder> {
 
   add(item: Item): void {
     const { length } = item.filter.bytes;
-    const table = this.#byLength.get(length) ?? new FilterTable<Item>(length);
-    this.#byLength.set(length, table);
-    table.add(item);
+    this.#byLength.getOrInsertComputed(length, () => new FilterTable<Item>(length)).add(item);
   }
 
   /** The item must be in the index. */

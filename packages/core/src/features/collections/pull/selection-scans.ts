@@ -32,8 +32,7 @@ export class SelectionScans {
   /** The member must leave when its poll is answered. */
   join({ collections, records, feed, devices, log }: ScanParts, member: Member): void {
     const { prefix, after } = member.selection.reader;
-    const scans = this.#byPrefix.get(prefix) ?? new Set<Scan>();
-    this.#byPrefix.set(prefix, scans);
+    const scans = this.#byPrefix.getOrInsertComputed(prefix, () => new Set());
     const running = largestBehind(scans, after);
     if (running !== undefined) return running.add(member);
     const scan = new Scan({ collections, records, feed, devices, log }, { prefix, after }, scans);

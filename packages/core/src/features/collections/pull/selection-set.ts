@@ -36,8 +36,7 @@ export class SelectionSet {
     if (requirement === undefined) return void this.#withoutRequirement.add(selection);
     this.#requirements.set(selection, requirement);
     const { path, values } = requirement;
-    const index: FieldIndex = this.#byField.get(path) ?? { keys: keysOf(path), byValue: new Map() };
-    this.#byField.set(path, index);
+    const index = this.#byField.getOrInsertComputed(path, () => ({ keys: keysOf(path), byValue: new Map() }));
     for (const value of values) addTo(index.byValue, value, selection);
   }
 
@@ -100,7 +99,7 @@ function* requirementsOf({ conditions }: Selection): Generator<Requirement> {
 }
 
 function addTo<Key>(index: Index<Key>, key: Key, selection: Selection): void {
-  index.set(key, (index.get(key) ?? new Set<Selection>()).add(selection));
+  index.getOrInsertComputed(key, () => new Set()).add(selection);
 }
 
 function deleteFrom<Key>(index: Index<Key>, key: Key, selection: Selection): void {
