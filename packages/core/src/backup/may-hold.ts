@@ -12,17 +12,13 @@ import { openAtRest } from "./read-database.ts";
  */
 export function mayHold(file: string, name: string, erasure: Incarnation): boolean {
   try {
-    const database = openAtRest(file);
-    try {
-      const incarnation = database
-        .prepare<[string], number>("SELECT incarnation FROM document WHERE name = ?")
-        .pluck()
-        .get(name);
-      const mark = database.prepare("SELECT value FROM meta WHERE key = 'wiping'").pluck().get();
-      return incarnation !== undefined && (incarnation < erasure || mark !== WIPED);
-    } finally {
-      database.close();
-    }
+    using database = openAtRest(file);
+    const incarnation = database
+      .prepare<[string], number>("SELECT incarnation FROM document WHERE name = ?")
+      .pluck()
+      .get(name);
+    const mark = database.prepare("SELECT value FROM meta WHERE key = 'wiping'").pluck().get();
+    return incarnation !== undefined && (incarnation < erasure || mark !== WIPED);
   } catch {
     return true;
   }

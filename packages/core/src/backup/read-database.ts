@@ -20,8 +20,9 @@ type DocumentCounts = BackupManifest["documents"];
 const UNREADABLE_NAMED_MAX = 100;
 
 /** Opens a file that no process is writing, without leaving a journal next to it. */
-export function openAtRest(file: string): Database.Database {
-  return new Database(file, { readonly: true, fileMustExist: true });
+export function openAtRest(file: string): Database.Database & Disposable {
+  const database = new Database(file, { readonly: true, fileMustExist: true });
+  return Object.assign(database, { [Symbol.dispose]: () => void database.close() });
 }
 
 export function readFacts(database: Database.Database): DatabaseFacts {

@@ -117,14 +117,10 @@ function verifyRows(
   report: Report,
 ): BackupManifest["documents"] {
   report.begin("rows");
-  const database = openAtRest(made);
-  try {
-    const rows = checkRows(database, report);
-    if (!acceptDamage) refuseDamage(file, rows);
-    return recountDocuments(database, documents);
-  } finally {
-    database.close();
-  }
+  using database = openAtRest(made);
+  const rows = checkRows(database, report);
+  if (!acceptDamage) refuseDamage(file, rows);
+  return recountDocuments(database, documents);
 }
 
 /** Errors: YARROW_BACKUP_DAMAGED. */
@@ -148,13 +144,9 @@ function verifyRoot({ file }: RestoreBackup, { root, clusterId }: BackupManifest
 }
 
 function renew(folder: string, change: (store: SqliteStore) => void): Pick<RestoredBackup, "peerId" | "clusterId"> {
-  const store = openSqliteStore({ folder, durability: "full", now: Date.now });
-  try {
-    change(store);
-    return { peerId: store.renewIdentity(), clusterId: store.readClusterId() };
-  } finally {
-    store.close();
-  }
+  using store = openSqliteStore({ folder, durability: "full", now: Date.now });
+  change(store);
+  return { peerId: store.renewIdentity(), clusterId: store.readClusterId() };
 }
 
 /** A copy that is only being inspected must not sync with other peers, so it is isolated unless a cluster was given. */

@@ -84,31 +84,26 @@ function writeFolder(
   hasSignInKeys: boolean,
 ): Pick<RestoredPast, "peerId" | "documents"> {
   const { file, timeMs, acceptDamage } = job;
-  const database = openAtRest(file);
+  using database = openAtRest(file);
   // Commits need no sync, because the files are synced once before they are moved into place.
-  const target = openSqliteStore({ folder: made, durability: "normal", now: () => timeMs });
-  try {
-    target.prepareFilling();
-    const lock = { release: () => {} };
-    const connection = new Connection(database, file);
-    const source = new SqliteStore({ folder: file, connection, lock, now: () => 0 });
-    if (hasSignInKeys || source.isAccessControlled) target.markAccessControlled();
-    target.settings.write(settingsOfBackup(source));
-    target.recordKeepDeleted(source.readKeepDeleted() === "now");
-    const oldestMs = source.prunedThroughMs();
-    if (timeMs < oldestMs) throw new HistoryGoneError(timeMs, oldestMs);
-    const { alive, deleted } = source.counts();
-    report.begin("documents");
-    const onPage = (looked: number): void => report.at(looked, Math.max(looked, alive + deleted));
-    if (job.clusterId === undefined) target.transaction(() => target.writePhase("apart"));
-    const documents = writePast({ source, target, timeMs, clusterId, acceptDamage, onPage });
-    // Check the written rows with the same code that verifies a running replica.
-    const [complaint] = new Inspector(target, clusterId).complaints();
-    if (complaint !== undefined)
-      throw new YarrowError("YARROW_BACKUP_FAILED", `the restored data failed verification: ${complaint}`);
-    return { peerId: target.readPeerId(), documents };
-  } finally {
-    target.close();
-    database.close();
-  }
+  using target = openSqliteStore({ folder: made, durability: "normal", now: () => timeMs });
+  target.prepareFilling();
+  const lock = { release: () => {} };
+  const connection = new Connection(database, file);
+  const source = new SqliteStore({ folder: file, connection, lock, now: () => 0 });
+  if (hasSignInKeys || source.isAccessControlled) target.markAccessControlled();
+  target.settings.write(settingsOfBackup(source));
+  target.recordKeepDeleted(source.readKeepDeleted() === "now");
+  const oldestMs = source.prunedThroughMs();
+  if (timeMs < oldestMs) throw new HistoryGoneError(timeMs, oldestMs);
+  const { alive, deleted } = source.counts();
+  report.begin("documents");
+  const onPage = (looked: number): void => report.at(looked, Math.max(looked, alive + deleted));
+  if (job.clusterId === undefined) target.transaction(() => target.writePhase("apart"));
+  const documents = writePast({ source, target, timeMs, clusterId, acceptDamage, onPage });
+  // Check the written rows with the same code that verifies a running replica.
+  const [complaint] = new Inspector(target, clusterId).complaints();
+  if (complaint !== undefined)
+    throw new YarrowError("YARROW_BACKUP_FAILED", `the restored data failed verification: ${complaint}`);
+  return { peerId: target.readPeerId(), documents };
 }

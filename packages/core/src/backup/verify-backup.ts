@@ -24,26 +24,19 @@ export interface VerifyBackup {
  * YARROW_STORE_NEWER.
  */
 export function verifyBackup({ file }: VerifyBackup, report: Report): BackupManifest {
-  const descriptor = openBackup(file);
-  try {
-    const manifest = readManifest(file, descriptor);
-    assertSchema(file, manifest);
-    report.begin("hash");
-    checkParts(file, descriptor, manifest.database, report);
-    report.begin("rows");
-    const database = openAtRest(file);
-    try {
-      return {
-        ...manifest,
-        rows: checkRows(database, report),
-        documents: recountDocuments(database, manifest.documents),
-      };
-    } finally {
-      database.close();
-    }
-  } finally {
-    fs.closeSync(descriptor);
-  }
+  using cleanup = new DisposableStack();
+  const descriptor = cleanup.adopt(openBackup(file), fs.closeSync);
+  const manifest = readManifest(file, descriptor);
+  assertSchema(file, manifest);
+  report.begin("hash");
+  checkParts(file, descriptor, manifest.database, report);
+  report.begin("rows");
+  using database = openAtRest(file);
+  return {
+    ...manifest,
+    rows: checkRows(database, report),
+    documents: recountDocuments(database, manifest.documents),
+  };
 }
 
 /**

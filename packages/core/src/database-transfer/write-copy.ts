@@ -32,21 +32,15 @@ export function writeCopy({ folder, names }: WriteCopy, report: Report): void {
 function vacuumInto(from: string, to: string): void {
   createPrivateFile(to);
   const source = new Database(from, { readonly: true, fileMustExist: true });
-  try {
-    // The copy lives for seconds, and syncing it would delay the peer's own syncs.
-    source.pragma("synchronous = OFF");
-    source.pragma("cell_size_check = ON");
-    source.prepare("VACUUM INTO ?").run(to);
-  } finally {
-    source.close();
-  }
+  using cleanup = new DisposableStack();
+  cleanup.defer(() => source.close());
+  // The copy lives for seconds, and syncing it would delay the peer's own syncs.
+  source.pragma("synchronous = OFF");
+  source.pragma("cell_size_check = ON");
+  source.prepare("VACUUM INTO ?").run(to);
 }
 
 function readLastSequence(file: string): number {
-  const database = openAtRest(file);
-  try {
-    return Number(database.prepare(`SELECT ${LAST_SEQUENCE} FROM totals`).pluck().get());
-  } finally {
-    database.close();
-  }
+  using database = openAtRest(file);
+  return Number(database.prepare(`SELECT ${LAST_SEQUENCE} FROM totals`).pluck().get());
 }

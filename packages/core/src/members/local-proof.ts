@@ -17,6 +17,7 @@ import fs from "node:fs";
 import type { Socket } from "node:net";
 import path from "node:path";
 import { SIGNATURE_BYTES } from "@yarrow/protocol";
+import { openFile } from "../base/files/open-file.ts";
 import { keyOfOwnFolder, recordOwnFolder } from "./own-folders.ts";
 import { isLoopback } from "../base/network/host-port.ts";
 import { KEY_FILE } from "./credentials.ts";
@@ -93,16 +94,12 @@ export class LocalProofs {
       // Checked before opening, because opening a FIFO or a device can block.
       const before = await fs.promises.lstat(file);
       if (!before.isFile() || before.size > KEY_FILE_BYTES_MAX || !this.#isOwn(before)) return undefined;
-      const handle = await fs.promises.open(file, fs.constants.O_RDONLY | fs.constants.O_NONBLOCK);
-      try {
-        // The owner of a parent folder could have swapped the file in between.
-        const { dev, ino, uid } = await handle.stat();
-        if (dev !== before.dev || ino !== before.ino || uid !== before.uid) return undefined;
-        const key = createPrivateKey(await handle.readFile());
-        return key.asymmetricKeyType === "ed25519" ? publicBytes(key) : undefined;
-      } finally {
-        await handle.close();
-      }
+      await using handle = await openFile(file, fs.constants.O_RDONLY | fs.constants.O_NONBLOCK);
+      // The owner of a parent folder could have swapped the file in between.
+      const { dev, ino, uid } = await handle.stat();
+      if (dev !== before.dev || ino !== before.ino || uid !== before.uid) return undefined;
+      const key = createPrivateKey(await handle.readFile());
+      return key.asymmetricKeyType === "ed25519" ? publicBytes(key) : undefined;
     } catch {
       return undefined;
     }

@@ -107,19 +107,17 @@ function checkDatabase({ folder, file }: Inspected): void {
   // crash, and not as a copy that lacks its log.
   const readonly = fs.existsSync(`${file}-wal`) || readRepairRequest(folder) !== undefined;
   const database = new Database(file, { readonly, fileMustExist: true });
-  try {
-    database.pragma("cell_size_check = ON");
-    checkStructure(database, folder);
-    if (!wasUsed(folder)) return;
-    checkMeta(database, folder);
-    // This refuses the file of a later release, whose tables may differ.
-    if (!hasNewestTables(database)) migrate(database, folder);
-    // A store prepares its statements, which checks the schema's text, and verifies the peer's id.
-    const connection = new Connection(database, folder, { reportsDamage: false });
-    void new SqliteStore({ folder, connection, lock: { release: () => {} }, now: Date.now });
-  } finally {
-    database.close();
-  }
+  using cleanup = new DisposableStack();
+  cleanup.defer(() => database.close());
+  database.pragma("cell_size_check = ON");
+  checkStructure(database, folder);
+  if (!wasUsed(folder)) return;
+  checkMeta(database, folder);
+  // This refuses the file of a later release, whose tables may differ.
+  if (!hasNewestTables(database)) migrate(database, folder);
+  // A store prepares its statements, which checks the schema's text, and verifies the peer's id.
+  const connection = new Connection(database, folder, { reportsDamage: false });
+  void new SqliteStore({ folder, connection, lock: { release: () => {} }, now: Date.now });
 }
 
 function checkStructure(database: Database.Database, folder: string): void {

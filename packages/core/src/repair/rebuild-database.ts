@@ -32,25 +32,23 @@ const CACHE_KIB = 32 * 1024;
 /** Writes the draft that will replace `file`. The caller syncs it, and removes the scratch file. */
 export function rebuildDatabase(survey: PageSurvey, folder: string, file: string): Rebuilt {
   const database = createDraft(file);
-  try {
-    migrate(database, folder);
-    const salvaged = database.transaction(() => {
-      const { totals } = salvageRows(survey, database);
-      salvageMeta(database, survey, folder);
-      const { nameless, hasRemoved, hasRemovedErased } = identifyDocuments(database, survey);
-      const history = closeHistoryGaps(database, survey, totals);
-      if (hasRemoved) scheduleScrub(database, hasRemovedErased);
-      const missing = Math.max(nameless, countMissing(database, totals));
-      return { missing, history, last: continueSequence(database, totals) };
-    })();
-    const { missing, history, last } = salvaged;
-    const hasAllNames = ["document", "document_name", "document_key", "bucket"].some((tree) => survey.isIntact(tree));
-    const loss = { ...recompute(database, folder), missing, mayLackDocuments: missing > 0 || !hasAllNames, history };
-    if (hasLost(loss) || !provesPositions(database, last)) losePositions(database, last);
-    return { loss, lostKeys: missing > 0 ? listLostKeys(database) : [] };
-  } finally {
-    database.close();
-  }
+  using cleanup = new DisposableStack();
+  cleanup.defer(() => database.close());
+  migrate(database, folder);
+  const salvaged = database.transaction(() => {
+    const { totals } = salvageRows(survey, database);
+    salvageMeta(database, survey, folder);
+    const { nameless, hasRemoved, hasRemovedErased } = identifyDocuments(database, survey);
+    const history = closeHistoryGaps(database, survey, totals);
+    if (hasRemoved) scheduleScrub(database, hasRemovedErased);
+    const missing = Math.max(nameless, countMissing(database, totals));
+    return { missing, history, last: continueSequence(database, totals) };
+  })();
+  const { missing, history, last } = salvaged;
+  const hasAllNames = ["document", "document_name", "document_key", "bucket"].some((tree) => survey.isIntact(tree));
+  const loss = { ...recompute(database, folder), missing, mayLackDocuments: missing > 0 || !hasAllNames, history };
+  if (hasLost(loss) || !provesPositions(database, last)) losePositions(database, last);
+  return { loss, lostKeys: missing > 0 ? listLostKeys(database) : [] };
 }
 
 function createDraft(file: string): Database.Database {

@@ -76,18 +76,14 @@ export function repairFolder(job: RepairJob): Repair {
   const file = databaseFile(folder);
   checkWritable(path.dirname(file));
   checkRights(folder, [folder, path.join(folder, LOCK_FILE), file, `${file}-wal`]);
-  const lock = lockFolders([folder, path.dirname(file)]);
+  using _lock = lockFolders([folder, path.dirname(file)]);
+  settleRepair(folder, file);
   try {
-    settleRepair(folder, file);
-    try {
-      const repair = repairLocked({ ...job, folder, file, durability: job.starting?.durability ?? "full" });
-      withdrawRepairRequest(folder);
-      return repair;
-    } finally {
-      settleRepair(folder, file);
-    }
+    const repair = repairLocked({ ...job, folder, file, durability: job.starting?.durability ?? "full" });
+    withdrawRepairRequest(folder);
+    return repair;
   } finally {
-    lock.release();
+    settleRepair(folder, file);
   }
 }
 

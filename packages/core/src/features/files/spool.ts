@@ -65,7 +65,7 @@ export class Spool implements FileSource {
     return this.#buffer.subarray(0, bytesRead);
   }
 
-  async close(): Promise<void> {
+  async [Symbol.asyncDispose](): Promise<void> {
     expendables.delete(this.#onDisk);
     await this.#file?.close();
   }

@@ -177,12 +177,9 @@ export class HookCalls {
 
   async #call(question: Omit<LoadQuestion, "signal">, abort: AbortController): Promise<LoadAnswer> {
     const { signal } = abort;
-    const stopWatching = abortIfStalled(abort);
-    try {
-      return await unlessAborted((async () => this.#parts.hook.load({ ...question, signal }))(), signal);
-    } finally {
-      stopWatching();
-    }
+    using cleanup = new DisposableStack();
+    cleanup.defer(abortIfStalled(abort));
+    return await unlessAborted((async () => this.#parts.hook.load({ ...question, signal }))(), signal);
   }
 
   /** This is no failure, because a `store` without a condition needs no revision. */

@@ -150,13 +150,10 @@ export class PeerRows {
     const late = new AbortController();
     const message = `the application has not finished with ${name} in time, and may still do so`;
     const timer = setTimeout(() => late.abort(new YarrowError("YARROW_TIMEOUT", message)), Math.min(ms, TIMER_MS_MAX));
-    const release = abortWith(late, this.#parts.closing, signal);
-    try {
-      return await unlessAborted(work(late.signal), late.signal);
-    } finally {
-      release();
-      clearTimeout(timer);
-    }
+    using cleanup = new DisposableStack();
+    cleanup.adopt(timer, clearTimeout);
+    cleanup.defer(abortWith(late, this.#parts.closing, signal));
+    return await unlessAborted(work(late.signal), late.signal);
   }
 }
 

@@ -165,18 +165,15 @@ const FRAME_HEAD_BYTES = 24;
 /** The numbers of the pages in a write-ahead log. */
 export function pagesOfLog(log: string): Set<PageNumber> {
   const pages = new Set<PageNumber>();
-  const file = fs.openSync(log, "r");
-  try {
-    const { size } = fs.fstatSync(file);
-    const head = Buffer.alloc(LOG_HEAD_BYTES);
-    fs.readSync(file, head, 0, LOG_HEAD_BYTES, 0);
-    const each = FRAME_HEAD_BYTES + head.readUInt32BE(8);
-    for (let at = LOG_HEAD_BYTES; at + each <= size; at += each) {
-      fs.readSync(file, head, 0, NUMBER_BYTES, at);
-      pages.add(head.readUInt32BE(0));
-    }
-  } finally {
-    fs.closeSync(file);
+  using cleanup = new DisposableStack();
+  const file = cleanup.adopt(fs.openSync(log, "r"), fs.closeSync);
+  const { size } = fs.fstatSync(file);
+  const head = Buffer.alloc(LOG_HEAD_BYTES);
+  fs.readSync(file, head, 0, LOG_HEAD_BYTES, 0);
+  const each = FRAME_HEAD_BYTES + head.readUInt32BE(8);
+  for (let at = LOG_HEAD_BYTES; at + each <= size; at += each) {
+    fs.readSync(file, head, 0, NUMBER_BYTES, at);
+    pages.add(head.readUInt32BE(0));
   }
   return pages;
 }

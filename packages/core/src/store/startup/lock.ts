@@ -19,7 +19,7 @@ export interface FolderLock {
  * Locks every folder. If the database is a symbolic link, its target folder is locked too, because two peers may link
  * to it. Errors: YARROW_STORE_LOCKED.
  */
-export function lockFolders(folders: readonly string[]): FolderLock {
+export function lockFolders(folders: readonly string[]): FolderLock & Disposable {
   const locks: FolderLock[] = [];
   const release = (): void => locks.forEach((lock) => lock.release());
   try {
@@ -28,7 +28,7 @@ export function lockFolders(folders: readonly string[]): FolderLock {
     release();
     throw error;
   }
-  return { release };
+  return { release, [Symbol.dispose]: release };
 }
 
 function lockFolder(folder: string): FolderLock {
