@@ -6,7 +6,7 @@ import { RECORD_BATCH_BYTES } from "@yarrow/client/wire";
 import type { Write } from "@yarrow/client/wire";
 import { writtenIncarnation } from "@yarrow/protocol";
 import { mergeUpdates, scanUpdate } from "@yarrow/replica";
-import { covers, extentOf, fromBase64, toBase64 } from "./known-states.ts";
+import { covers, extentOf, fromBase64 } from "./known-states.ts";
 
 /** Takes the writes to one name. Returns those to save, each with the given writes that it stands for. */
 export function joinWrites(writes: readonly Write[]): { write: Write; readonly sources: Write[] }[] {
@@ -38,7 +38,7 @@ function join(first: Write, second: Write): Write | undefined {
     for (const update of [base, earlier, later]) scanUpdate(update);
     if (!covers(extentOf(mergeUpdates([base, earlier])), extentOf(fromBase64(second.base)))) return undefined;
     const clients = [first, second].flatMap((write) => write.clients ?? write.client ?? []);
-    return { ...first, update: toBase64(mergeUpdates([earlier, later])), client: second.client, clients };
+    return { ...first, update: mergeUpdates([earlier, later]).toBase64(), client: second.client, clients };
   } catch {
     // A malformed write is refused by itself.
     return undefined;

@@ -5,6 +5,7 @@
  * therefore remembers them for the digests that it has recently served. Forgetting one only costs a longer exchange.
  */
 import type { Known } from "@yarrow/client/wire";
+import { YarrowError } from "@yarrow/protocol";
 import { MERGED_LIMITS, Ranges, contributionOf, decodeStateVector, encodeDeleteSet } from "@yarrow/replica";
 import { encodeDifference, encodeStateVector, scanUpdate } from "@yarrow/replica";
 import type { Cache } from "../../base/caches/cache.ts";
@@ -21,8 +22,8 @@ const ENTRY_BYTES = 256;
 
 export function rememberServed(caches: SpaceCaches, name: string, digest: string, { clocks, deletes }: Extent): void {
   const extent = {
-    vector: toBase64(encodeStateVector(clocks)),
-    deletes: toBase64(Buffer.concat([Uint8Array.of(0), encodeDeleteSet(deletes)])),
+    vector: encodeStateVector(clocks).toBase64(),
+    deletes: Buffer.concat([Uint8Array.of(0), encodeDeleteSet(deletes)]).toBase64(),
   };
   servedIn(caches).set(
     `${digest} ${name}`,
@@ -65,13 +66,13 @@ export function differenceFrom(known: Extent, state: Uint8Array, deletes: Extent
   return encodeDifference([state], encodeStateVector(known.clocks), encodeDeleteSet(added));
 }
 
-export function toBase64({ buffer, byteOffset, length }: Uint8Array): string {
-  return Buffer.from(buffer, byteOffset, length).toString("base64");
-}
-
-/** The replica keeps the bytes, so they must not be a view of Node's shared pool. */
+/** Errors: YARROW_UPDATE_INVALID. */
 export function fromBase64(text: string): Uint8Array {
-  return new Uint8Array(Buffer.from(text, "base64"));
+  try {
+    return Uint8Array.fromBase64(text);
+  } catch (cause) {
+    throw new YarrowError("YARROW_UPDATE_INVALID", "malformed update: it must be Base64 text", { cause });
+  }
 }
 
 function servedIn(caches: SpaceCaches): Cache<string, NonNullable<Known["extent"]>> {

@@ -8,7 +8,7 @@ import { encodeSmallCopy } from "@yarrow/replica/content";
 import type { LogLine } from "../../base/monitoring/log.ts";
 import { lostError, readDocument, readSmall, storedBytes, unlessDamaged } from "../../documents/reader.ts";
 import type { LivingDocument } from "../../documents/reader.ts";
-import { covers, differenceFrom, extentOf, extentOfKnown, rememberServed, toBase64 } from "./known-states.ts";
+import { covers, differenceFrom, extentOf, extentOfKnown, rememberServed } from "./known-states.ts";
 import type { Extent } from "./known-states.ts";
 import type { CollectionParts } from "./parts.ts";
 import { followedFields } from "./plain-edit.ts";
@@ -139,12 +139,12 @@ function withState(
   known: Extent | undefined,
 ): PeerRecord {
   const record = headerOf(row);
-  if (state.length <= RECORD_WHOLE_BYTES_MAX) return { ...record, state: toBase64(state) };
+  if (state.length <= RECORD_WHOLE_BYTES_MAX) return { ...record, state: state.toBase64() };
   if (shortening === "announce") return record;
   const extent = extentOf(state);
   rememberServed(store.caches, record.name, record.digest, extent);
-  if (known === undefined || !covers(extent, known)) return { ...record, state: toBase64(state) };
-  return { ...record, difference: toBase64(differenceFrom(known, state, extent.deletes)) };
+  if (known === undefined || !covers(extent, known)) return { ...record, state: state.toBase64() };
+  return { ...record, difference: differenceFrom(known, state, extent.deletes).toBase64() };
 }
 
 function announceLarge({ store }: CollectionParts, row: DocumentRow): PeerRecord | undefined {
@@ -161,5 +161,5 @@ function readPlainEdits({ store }: CollectionParts, name: string, known: Extent)
   const lacking = fields.edits.filter(({ contribution }) => !covers(known, contribution)).map(({ update }) => update);
   const difference = differenceFrom(known, encodeCopy(lacking, encodeDeleteSet(deletes), false), deletes);
   rememberServed(store.caches, name, digest, fields.present);
-  return { name, incarnation: row.incarnation, digest, difference: toBase64(difference) };
+  return { name, incarnation: row.incarnation, digest, difference: difference.toBase64() };
 }

@@ -2,8 +2,7 @@
 import { hash } from "node:crypto";
 import { DIGEST_LENGTH } from "@yarrow/client/wire";
 import type { DocumentRow } from "@yarrow/replica";
-import { toBase64 } from "./known-states.ts";
 
 export function digestOf({ name, incarnation, fingerprint }: DocumentRow): string {
-  return hash("sha256", `${incarnation} ${toBase64(fingerprint)} ${name}`, "base64url").slice(0, DIGEST_LENGTH);
+  return hash("sha256", `${incarnation} ${fingerprint.toBase64()} ${name}`, "base64url").slice(0, DIGEST_LENGTH);
 }
