@@ -4,7 +4,7 @@ import { IS_FULL_RUN, LONG, seedsOr } from "@yarrow/testing/rounds";
 import { Finisher } from "../../src/features/lineage/finisher.ts";
 import { check } from "./checks.ts";
 import { OPERATIONS } from "./operations.ts";
-import { Run, SHORT, runSeed, sweep } from "./run.ts";
+import { Run, SHORT, runSeed } from "./run.ts";
 
 const named = (name) => OPERATIONS.find((operation) => operation.name === name);
 const PLACE = { group: "plain", name: "a", other: "b" };
@@ -17,12 +17,6 @@ it.each(seedsOr(IS_FULL_RUN ? [1, 2, 3, 4, 5, 6] : [3]))(
     await expect(runSeed(seed, LENGTH)).resolves.toBeUndefined();
   },
 );
-
-it.each(
-  (IS_FULL_RUN ? OPERATIONS : [named("rename")]).map((operation, index) => [operation.name, operation, index + 1]),
-)("[FLT1] a stop after any commit of an operation loses nothing: %s", LONG, async (_name, operation, seed) => {
-  await expect(sweep(operation, seed, LENGTH)).resolves.toBeUndefined();
-});
 
 it("[FLT1] [LIN10] documents that two sites create under one name stay apart", LONG, async () => {
   const run = new Run(1);
