@@ -23,7 +23,11 @@ const FILES = {
     if (parentPort) setInterval(() => parentPort.postMessage({ kind: "done" }), 10);`,
   "listens.cjs": `require("node:net").createServer().listen("preload.sock").unref();`,
   "trace.mjs": `import { nodeFileTrace } from "@vercel/nft";
-    console.log(JSON.stringify([...(await nodeFileTrace([process.argv[2]])).fileList]));`,
+    // The cache holds only what each file imports, so each service still gets its own list.
+    const cache = {};
+    const lists = {};
+    for (const service of process.argv.slice(2)) lists[service] = [...(await nodeFileTrace([service], { cache })).fileList];
+    console.log(JSON.stringify(lists));`,
   "next.config.mjs": `export default {
     output: "standalone", serverExternalPackages: ["@yarrow/core"], experimental: { agentUpgrade: false } };`,
   "app/[name]/route.js": `${IMPORTS}
@@ -42,10 +46,11 @@ export const HOSTS: Record<string, (folder: string) => Promise<void>> = {
       assert.match(await run(["env", `NODE_OPTIONS=--require ./${preload}`, "node", "service.mjs"], folder), SUCCESS);
   },
   async "a file tracer"(folder) {
-    for (const service of ["service.mjs", "service.cjs"]) {
+    const services = ["service.mjs", "service.cjs"];
+    const lists = JSON.parse(await run(["node", "trace.mjs", ...services], folder)) as Record<string, string[]>;
+    for (const service of services) {
       const shipped = `${folder}-${service}`;
-      for (const file of JSON.parse(await run(["node", "trace.mjs", service], folder)) as string[])
-        cpSync(join(folder, file), join(shipped, file));
+      for (const file of lists[service]!) cpSync(join(folder, file), join(shipped, file));
       assert.match(await run(["node", service], shipped), SUCCESS);
     }
   },
