@@ -44,10 +44,15 @@ export const PARTS = {
     steps: ["pack"],
     programs: ["chromium", "curl", "openssl", "postgresql"],
   },
-  acceptance: {
-    paths: ["apps/acceptance/", "apps/examples/"],
-    steps: ["pack", "packages", "previous manual"],
-    programs: ["chromium", "curl", "firefox", "nginx", "openssl", "windows"],
+  manual: {
+    paths: ["apps/acceptance/manual/", "apps/acceptance/native/", "apps/examples/"],
+    steps: ["pack"],
+    programs: ["chromium", "curl", "nginx", "openssl"],
+  },
+  packages: {
+    paths: ["apps/acceptance/"],
+    steps: ["pack", "packages", "environments", "previous manual"],
+    programs: ["chromium", "curl", "firefox", "openssl", "windows"],
   },
   tools: { paths: ["apps/bench/", "scripts/"], steps: [], programs: ["openssl"] },
   deploy: { paths: ["apps/peer/deploy/"], steps: ["pack"], programs: ["deploy"] },

@@ -72,17 +72,22 @@ const pack = {
 };
 const stepsOfPackage = [
   { name: "packages", command: "node", args: ["apps/acceptance/install/packages.ts", packed, packedClient] },
-  { name: "previous manual", command: "node", args: ["apps/acceptance/releases/previous-manual.ts", packed] },
+  { name: "environments", command: "node", args: ["apps/acceptance/install/environments.ts", packed, packedClient] },
 ];
+/** It runs before the tests. Otherwise it and each of their workers would build the previous release at the same time. */
+const previousManual = {
+  name: "previous manual",
+  command: "node",
+  args: ["apps/acceptance/releases/previous-manual.ts", packed],
+};
 const site = { name: "site", command: "npm", args: ["--prefix", "apps/site", "run", "--silent", "build"] };
-/** The two runs of Vitest, by the plan's list of their files. Only the gate has both. */
+/**
+ * The two runs of Vitest, by the plan's list of their files. Only the gate has both. It ends with the quick tests,
+ * because their many small files keep every core busy until the end.
+ */
 const forms = {
-  short: {
-    name: "quick tests",
-    args: ["--reporter=dot", "--silent=passed-only", "--tags-filter=!long"],
-    counts: true,
-  },
   full: { name: "tests", args: ["--reporter=default"], env: { TEST_ALL: "1" }, streams: true },
+  short: { name: "quick tests", args: ["--reporter=dot", "--silent=passed-only", "--tags-filter=!long"], counts: true },
 };
 const reportOf = (form) => join(results, `vitest-${form}.json`);
 const timesOf = (form) => join(results, `times-${form}.json`);
@@ -156,9 +161,10 @@ async function runPlan(plan, order) {
   const packing = await runInOrder(has("pack") ? [pack] : []);
   if (has("pack")) env.YARROW_TEST_PACKED = packedFolder;
   // These run concurrently: installs wait for the network, tests wait for timers, and most checks use one core.
+  const tests = Object.keys(forms).flatMap((form) => stepOfTests(form, plan[form], order) ?? []);
   const lanes = [
     stepsOfPackage.filter(({ name }) => has(name)),
-    Object.keys(forms).flatMap((form) => stepOfTests(form, plan[form], order) ?? []),
+    has("previous manual") ? [previousManual, ...tests] : tests,
   ];
   return [built, ...packing, ...(await Promise.all([checked, checkedAfterBuild, ...lanes.map(runInOrder)])).flat()];
 }

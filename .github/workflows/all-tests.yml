@@ -16,7 +16,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [checks, engine, core, faults, client, command, acceptance, tools, deploy]
+        part: [checks, engine, core, faults, client, command, manual, packages, tools, deploy]
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     container:

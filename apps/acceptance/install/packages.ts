@@ -9,15 +9,10 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { useFromCommonJs } from "./packages/commonjs.ts";
 import { useInFrontEnd } from "./packages/front-end.ts";
-import { HOSTS, installHosts } from "./packages/hosts.ts";
 import { inspect } from "./packages/inspect.ts";
 import { INSTALL_METHODS, checkTypes, commit, installAndUse, pack } from "./packages/install.ts";
-import { run } from "@yarrow/testing/run";
-import { RUNTIMES, installRuntimes, useOnRuntime } from "./runtimes/runtimes.ts";
+import { report } from "./packages/report.ts";
 import { smokeTest } from "./smoke/smoke-test.ts";
-
-/** The oldest supported release and the newest, as versions of the npm package `node`. */
-const OTHER_NODES = ["26.0.0", "latest"];
 
 const everywhere = process.argv.includes("--everywhere");
 const [given, givenClient] = process.argv.filter((arg) => arg.endsWith(".tgz"));
@@ -53,40 +48,7 @@ try {
       sources.file.then((tarball) => smokeTest(join(folder, "smoke"), tarball, windowsNode)),
     ),
     ...installs,
-    useInHosts(sources.file),
-    useOnRuntimes([sources.file, client]),
   ]);
 } finally {
   rmSync(folder, { recursive: true, force: true });
-}
-
-/** These need the processor more than the registry, so they run one at a time. */
-async function useInHosts(packed: Promise<string>): Promise<void> {
-  const installed = packed.then((tarball) => installHosts(join(folder, "hosts"), tarball));
-  for (const [name, use] of Object.entries(HOSTS)) await report(name, installed.then(use));
-  for (const version of OTHER_NODES) {
-    const node = ["npx", "-y", `--package=node@${version}`, "--", "node"];
-    const tested = packed.then((tarball) =>
-      run(["env", "-u", "YARROW_TEST_WINDOWS_NODE", ...node, join(import.meta.dirname, "smoke.ts"), tarball], folder),
-    );
-    await report(`the smoke test on Node.js ${version}`, tested);
-  }
-}
-
-async function useOnRuntimes(packed: readonly Promise<string>[]): Promise<void> {
-  const installed = Promise.all(packed).then((tarballs) => installRuntimes(join(folder, "runtimes"), tarballs));
-  for (const runtime of RUNTIMES) {
-    const tested = installed.then((consumer) => useOnRuntime(runtime, consumer));
-    await report(`the smoke test on ${runtime.name} ${runtime.version}`, tested);
-  }
-}
-
-async function report(what: string, work: Promise<unknown>): Promise<void> {
-  try {
-    await work;
-    console.log(`✓ ${what}`);
-  } catch (error) {
-    process.exitCode = 1;
-    console.log(`✗ ${what}\n${String(error).trimEnd().replaceAll(/^/gm, "    ")}`);
-  }
 }
