@@ -17,7 +17,9 @@ const workflow = (name) => parse(read(`.github/workflows/${name}.yml`));
 const commandsOf = (job) => job.steps.map(({ run }) => run);
 
 test("every test file is in exactly one part", () => {
-  expect(NAMES.flatMap((name) => PLANS[name].full).toSorted()).toEqual(FILES);
+  const inParts = NAMES.flatMap((name) => PLANS[name].full);
+  expect(inParts).toHaveLength(FILES.length);
+  expect(new Set(inParts)).toEqual(new Set(FILES));
   expect(planOf(["--all"]).full).toEqual(FILES);
 });
 
