@@ -9,21 +9,19 @@ import { BACKUP_BYTES_PER_SECOND } from "../base/limits.ts";
 import { performance } from "../base/time/performance.ts";
 import { unlessAborted } from "../base/concurrency/unless-aborted.ts";
 import type { BackupManifest, BackupOptions, BackupStatus, BackupSchedule, BackupProgress } from "../api/backup.ts";
-import type { Kernel } from "../documents/kernel.ts";
+import type { Kernel, Uses } from "../documents/kernel.ts";
 import { doubtfulName } from "./doubtful.ts";
 import { mayHold } from "./may-hold.ts";
 import { backupSlots, runBackup } from "./run-backup.ts";
 import { ScheduledBackups } from "./schedule.ts";
 import type { WriteBackup } from "./write-backup.ts";
+import type { Erasures } from "../documents/erasures.ts";
 
-export interface BackupsParts extends Pick<Kernel, "store" | "log" | "problems"> {
+interface BackupsParts extends Pick<Kernel, "replica" | "store" | "log" | "problems"> {
   readonly schedule: BackupSchedule | undefined;
   /** Called after each backup, once checkpoints are allowed again. */
   readonly ended: () => void;
-  /** Whether the documents are still to arrive with the initial sync. */
-  readonly isFilling: () => boolean;
-  /** Whether the initial sync is unfinished, even if clients no longer wait for it. */
-  readonly isUnsynced: () => boolean;
+  readonly erasures: Erasures;
 }
 
 /** A larger difference between the wall clock and the monotonic clock means that the wall clock was set back. */
@@ -43,8 +41,10 @@ export class Backups {
   /** Progress listeners of the backups that are waiting for the current one. */
   readonly #waiting = new Set<(progress: BackupProgress) => void>();
 
-  constructor(parts: BackupsParts) {
+  constructor(kernel: Kernel, uses: Uses<BackupsParts>) {
+    const parts = { ...kernel, ...uses };
     this.#parts = parts;
+    parts.erasures.register({ kind: "reported", holding: (name, erasure) => this.#holding(name, erasure) });
     const { schedule } = parts;
     if (schedule === undefined) return;
     this.#scheduled = new ScheduledBackups({
@@ -52,7 +52,7 @@ export class Backups {
       peerId: parts.store.readPeerId(),
       backups: this,
       clock: () => Date.now(),
-      isFilling: parts.isFilling,
+      isFilling: () => this.#isFilling(),
       problems: parts.problems,
     });
   }
@@ -71,8 +71,15 @@ export class Backups {
     return { ...this.#status, last: { ...last, takenMs } };
   }
 
+  /** Whether the documents are still to arrive with the initial sync. */
+  #isFilling(): boolean {
+    const { store, replica } = this.#parts;
+    const { isNew, isComplete } = replica.initialSync;
+    return isNew || (!isComplete && store.syncs.peek(() => store.lastSequence()) === 0);
+  }
+
   /** Returns the known backups that may contain an erased document's content. */
-  holding(name: string, erasure: Incarnation): string[] {
+  #holding(name: string, erasure: Incarnation): string[] {
     const files = [
       ...(this.#scheduled?.files() ?? []),
       ...placesOf(this.#requested),
@@ -141,7 +148,9 @@ export class Backups {
     const { folder } = store;
     this.#status = { ...this.#status, running: { stage: "copy", done: 0, total: 0 } };
     if (job.order === undefined) this.#requested = file;
-    const filling = this.#parts.isUnsynced() || undefined;
+    const { isComplete, isUnhosted } = this.#parts.replica.initialSync;
+    // The initial sync may be unfinished even if clients no longer wait for it.
+    const filling = (!isComplete && !isUnhosted) || undefined;
     const startedAt = performance.now();
     store.holdCheckpoints(true);
     let held = true;

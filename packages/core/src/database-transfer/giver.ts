@@ -21,7 +21,7 @@ import { CLOSE_TIMEOUT_MS } from "../base/limits.ts";
 import { Slots } from "../base/concurrency/shared-slots.ts";
 import { unlessAborted } from "../base/concurrency/unless-aborted.ts";
 import { truncateReason } from "../base/network/web-sockets.ts";
-import type { Kernel } from "../documents/kernel.ts";
+import type { Kernel, Uses } from "../documents/kernel.ts";
 import type { LinkVerdict } from "../links/link-guard.ts";
 import type { PeerCredentials } from "../members/credentials.ts";
 import { DATABASE_FILE } from "../store/database-file.ts";
@@ -36,15 +36,18 @@ import { stagingFolder } from "./staging.ts";
 import { BEATS_PER_STALL, watchStall } from "./stall.ts";
 import { isAuthenticatedWriter } from "./trust.ts";
 import type { WriteCopy } from "./write-copy.ts";
+import type { Erasures } from "../documents/erasures.ts";
+import type { Queries } from "../features/query/index.ts";
 
-export interface GiverParts extends Pick<Kernel, "log" | "store" | "replica" | "clock" | "queue"> {
+interface GiverParts extends Pick<Kernel, "log" | "store" | "replica" | "clock" | "queue"> {
   readonly options: {
     readonly databaseTransfer: boolean;
     readonly metered: boolean;
     readonly delays: Delays;
   };
   readonly credentials: PeerCredentials;
-  readonly mayCopyProjection: () => boolean;
+  readonly queries: Queries;
+  readonly erasures: Erasures;
 }
 
 /** A request that the link guard has admitted. */
@@ -73,9 +76,10 @@ export class TransferGiver {
   readonly #transfers = new Map<Transfer, Promise<void>>();
   #mayHaveFiles = false;
 
-  constructor(parts: GiverParts) {
-    this.#parts = parts;
-    this.#staging = stagingFolder(parts.store.folder);
+  constructor(kernel: Kernel, uses: Uses<GiverParts>) {
+    this.#parts = { ...kernel, ...uses };
+    this.#staging = stagingFolder(kernel.store.folder);
+    uses.erasures.register({ kind: "discarded", discard: () => this.stop("it is erasing a document") });
   }
 
   /** Returns why the request is declined, or undefined. The text is sent in an HTTP status line. */
@@ -173,7 +177,7 @@ export class TransferGiver {
   async #copyAndSend(transfer: Transfer): Promise<number> {
     const { folder } = this.#parts.store;
     const names =
-      transfer.request.wantsProjection && this.#parts.mayCopyProjection() ? TRANSFER_FILES : [DATABASE_FILE];
+      transfer.request.wantsProjection && this.#parts.queries.mayBeCopied ? TRANSFER_FILES : [DATABASE_FILE];
     const withLogs = names.flatMap((name) => [name, `${name}-wal`]);
     const bytes = await sizeOf(folder, withLogs);
     await checkUploadMayGrow(folder, bytes);

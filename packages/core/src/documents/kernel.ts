@@ -59,3 +59,6 @@ export interface Kernel {
   /** Stops the peer after an error from which it cannot recover. */
   readonly fail: (error: unknown) => void;
 }
+
+/** What a feature's constructor takes besides the kernel: other features, and its settings. */
+export type Uses<Parts> = Omit<Parts, keyof Kernel>;

@@ -35,7 +35,7 @@ export const MIGRATIONS: readonly Migration[] = [
 export const SCHEMA_NEWEST = MIGRATIONS.at(-1)?.version ?? 0;
 
 /** The oldest version whose tables and rows need no change, so that its backups can be read as they are. */
-export const SCHEMA_SAME_TABLES = 1;
+const SCHEMA_SAME_TABLES = 1;
 
 /**
  * Added to the stored schema version of a folder that uses authentication or membership. Repairs and restores read this

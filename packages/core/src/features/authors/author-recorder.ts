@@ -18,7 +18,7 @@ import type { Deadline } from "../../base/time/scheduler.ts";
 import { eraOf } from "../../companions/names.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import type { NamedIncarnation } from "../../companions/records.ts";
-import type { Kernel } from "../../documents/kernel.ts";
+import type { Kernel, Uses } from "../../documents/kernel.ts";
 import { addAttributionsOf, ledgerName } from "./attributions.ts";
 import type { Attribution } from "./attributions.ts";
 import { missingIn } from "./authorship.ts";
@@ -44,7 +44,7 @@ const LEDGERS_AT_ONCE = 128;
 /** How long lost attributions are shown as a problem. */
 const PROBLEM_MS = 600_000;
 
-export interface RecorderParts
+interface RecorderParts
   extends
     Pick<Kernel, "scheduler" | "isFollower" | "handles" | "problems" | "replica" | "fail">,
     LedgerHost,
@@ -77,7 +77,8 @@ export class AuthorRecorder {
   #pruningBatches = 0;
   #isStopped = false;
 
-  constructor(parts: RecorderParts) {
+  constructor(kernel: Kernel, uses: Uses<RecorderParts>) {
+    const parts = { ...kernel, ...uses };
     this.#parts = parts;
     this.#ledgers = new LedgerWriter(parts, parts.store.caches);
     this.#pruner = new LedgerPruner(parts, this.#ledgers, () => this.#isRecording());

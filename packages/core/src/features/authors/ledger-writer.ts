@@ -24,9 +24,7 @@ const OPEN_MS = 120_000;
 /** Attributions per ledger that are remembered in order to be replaced. */
 const OPEN_ATTRIBUTIONS_MAX = 64;
 
-export interface LedgerHost extends Pick<Kernel, "writer"> {
-  readonly stateVectorOf: (name: string) => Uint8Array;
-}
+export type LedgerHost = Pick<Kernel, "writer" | "replica" | "clock">;
 
 interface Position {
   readonly client: number;
@@ -47,9 +45,12 @@ export class LedgerWriter {
 
   /** Resolves to the clocks of the edit if it was committed. Calls in the same tick share one transaction. */
   async append(ledger: string, attributions: readonly Attribution[]): Promise<Span | undefined> {
-    const { writer, stateVectorOf } = this.#host;
+    const { writer, replica } = this.#host;
     const appended = writer.change(ledger, {}, async (document) => {
-      const { client, clock } = continuedId(document.own, decodeStateVector(stateVectorOf(ledger)));
+      const { client, clock } = continuedId(
+        document.own,
+        decodeStateVector(replica.stateVector(ledger, this.#host.clock())),
+      );
       const last = this.#positions.peek(ledger);
       const before =
         last?.client === client && last.clock === clock ? last : { client, clock, open: [], openLength: 0 };
@@ -74,9 +75,9 @@ export class LedgerWriter {
 
   /** One edit deletes the lines and adds their summaries, so that no peer sees a state without either. */
   async prune({ ledger, incarnation, deletion, summaries }: Pruning): Promise<void> {
-    const { writer, stateVectorOf } = this.#host;
+    const { writer, replica } = this.#host;
     await writer.change(ledger, {}, (document) => {
-      const position = continuedId(document.own, decodeStateVector(stateVectorOf(ledger)));
+      const position = continuedId(document.own, decodeStateVector(replica.stateVector(ledger, this.#host.clock())));
       const text = new Y.ContentString(formatAttributions(summaries));
       const added = summaries.length === 0 ? undefined : appendEdit(position, LEDGER_ROOT, text);
       const update = added === undefined ? deletion : mergeUpdates([added.update, deletion]);

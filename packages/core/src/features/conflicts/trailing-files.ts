@@ -8,19 +8,15 @@ import type { FileInfo } from "../../api/files.ts";
 import { ledgerRecord } from "../../companions/conflict-ledger.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import { hashId, homeKeyOf, listHomes, listUploads, uploadPathOf } from "../../companions/stored-file.ts";
-import type { FilesCopy } from "../../documents/copy.ts";
 import type { Kernel } from "../../documents/kernel.ts";
 import type { Change, DueNames, Handler } from "../../engine/name-queue.ts";
 import type { RunTask } from "../../engine/tasks.ts";
 import type { LogMark } from "../../store/metadata/log-mark.ts";
 import type { TASKS } from "./conflict-tasks.ts";
+import type { Files } from "../files/index.ts";
 
 export interface TrailingFilesParts extends Pick<Kernel, "store" | "queue" | "isFollower"> {
-  /** Some of the files of a deleted document. */
-  readonly filesOf: (
-    name: string,
-    only: { readonly incarnation: number; readonly has: (file: FileInfo) => boolean },
-  ) => Promise<FilesCopy | undefined>;
+  readonly files: Files;
 }
 
 export class TrailingFiles implements Handler {
@@ -56,7 +52,7 @@ export class TrailingFiles implements Handler {
   }
 
   async handle(part: string): Promise<boolean> {
-    const { store, filesOf, isFollower } = this.#parts;
+    const { store, files, isFollower } = this.#parts;
     await store.syncs.synced();
     const row = store.readDocumentByKey(homeKeyOf(part)!);
     if (row === undefined || isFollower()) return true;
@@ -70,7 +66,7 @@ export class TrailingFiles implements Handler {
     const arrived: FileInfo[] = [];
     const has = (file: FileInfo): boolean =>
       file.complete && hashId(file.id) === upload.idHash && arrived.push(file) > 0;
-    const copy = await filesOf(name, { incarnation: upload.source, has });
+    const copy = await files.prepareCopy(name, { incarnation: upload.source, has });
     if (
       arrived.length > 0 &&
       (await this.#run("awaitsFile", name, { incarnation: upload.source, target }, arrived[0]!))

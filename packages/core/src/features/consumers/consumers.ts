@@ -5,17 +5,21 @@ import type { ConsumeHandler, ConsumeOptions, Consumer, ConsumerStatus } from ".
 import { atMost } from "../../base/concurrency/at-most.ts";
 import type { Authorities } from "../../base/network/trusted-authorities.ts";
 import { encodeTokenText } from "../../documents/fresh-reads.ts";
-import type { Kernel } from "../../documents/kernel.ts";
+import type { Kernel, Uses } from "../../documents/kernel.ts";
 import { CONSUMER_DRAIN_MS } from "./consumer-limits.ts";
 import { checkConsume, STORE_GROUP, STORE_SETTINGS, WEBHOOK_GROUP } from "./consumer-options.ts";
 import type { WebhookSettings } from "./consumer-options.ts";
 import type { Dispatcher, DispatcherHost, DispatcherOptions } from "./dispatcher.ts";
 import { shortHash } from "./event.ts";
+import type { PeerConflicts } from "../conflicts/index.ts";
+import type { Loader } from "../loading/index.ts";
 
-export interface ConsumersParts
-  extends
-    Pick<Kernel, "committed" | "scheduler" | "log" | "store" | "names" | "replica" | "clock" | "handles" | "problems">,
-    Pick<DispatcherHost, "isOnlyLoaded" | "deletionHandled" | "conflicts"> {
+interface ConsumersParts extends Pick<
+  Kernel,
+  "committed" | "scheduler" | "log" | "store" | "names" | "replica" | "clock" | "handles" | "problems"
+> {
+  readonly conflicts: PeerConflicts;
+  readonly loader: Loader | undefined;
   readonly options: {
     readonly folder: string;
     readonly peers: readonly string[];
@@ -37,8 +41,8 @@ export class Consumers {
   #draining: Promise<void> | undefined;
   #isClosed = false;
 
-  constructor(parts: ConsumersParts) {
-    this.#parts = parts;
+  constructor(kernel: Kernel, uses: Uses<ConsumersParts>) {
+    this.#parts = { ...kernel, ...uses };
   }
 
   get status(): ConsumerStatus[] {
@@ -158,11 +162,14 @@ export class Consumers {
   }
 
   #host(): DispatcherHost {
-    const { store, handles, replica, clock, options } = this.#parts;
+    const { store, handles, replica, clock, options, conflicts, loader } = this.#parts;
     return {
       ...this.#parts,
       awaitSync: () => store.syncs.synced(),
       awareness: handles,
+      isOnlyLoaded: (...state) => loader?.states.isOnlyLoaded(...state) ?? false,
+      deletionHandled: (name) => loader?.noteDeletion(name),
+      conflicts: (name, hurry) => conflicts.count(name, hurry),
       token: (name) => encodeTokenText(replica.stateToken(name, clock())),
       holdsUsers: () => replica.notYet() !== undefined,
       cluster: () => {

@@ -13,23 +13,22 @@ import type { ContentEdit, ContentRead, PreparedEdit, RenderedContent, VersionSt
 import type { RunTask } from "../../engine/tasks.ts";
 import { ContentStreams, isStream } from "./content-streams.ts";
 import type { TASKS } from "./content-jobs.ts";
-import type { LargeWork } from "./large-work.ts";
+import { LargeWork } from "./large-work.ts";
+import type { LargeWorkParts } from "./large-work.ts";
 import { LateEdits } from "./late-edits.ts";
 import { QUEUED_CHARACTERS_MAX } from "./limits.ts";
 import { checkReadOptions, checkWriteOptions } from "./options.ts";
 import { SmallWrites } from "./small-writes.ts";
 import type { SmallWritesParts } from "./small-writes.ts";
 import type { Acting } from "../../documents/actor.ts";
-import type { Kernel } from "../../documents/kernel.ts";
+import type { Kernel, Uses } from "../../documents/kernel.ts";
 import type { PeerVersions } from "../versions/index.ts";
 
-export interface PeerContentParts extends Pick<Kernel, "replica" | "writer" | "tasks">, SmallWritesParts {
-  readonly large: LargeWork;
+interface PeerContentParts extends Pick<Kernel, "replica" | "writer" | "tasks">, SmallWritesParts, LargeWorkParts {
   readonly onLateDeletion: (name: string) => void;
   /** The configured schema specification as JSON text. */
   readonly editorSchema: string | undefined;
   readonly ignoreConflicts: readonly string[];
-  /** Returns undefined if the document has no version with this id. */
   readonly versions: Pick<PeerVersions, "read" | "show">;
 }
 
@@ -56,20 +55,19 @@ export class PeerContent {
   readonly #small: SmallWrites;
   #queuedCharacters = 0;
 
-  constructor(parts: PeerContentParts) {
+  constructor(kernel: Kernel, uses: Uses<PeerContentParts>) {
+    const parts = { ...kernel, ...uses };
     this.#parts = parts;
     this.#run = parts.tasks.of("content", unreadable);
     this.#runOnCopy = parts.tasks.of("content", unreadable, { carriesDocument: true });
-    this.#large = parts.large;
+    this.#large = new LargeWork(parts);
     this.#streams = new ContentStreams(parts);
     this.#small = new SmallWrites(parts);
-    this.lateEdits = new LateEdits(parts, this.#run);
+    this.lateEdits = new LateEdits({ ...parts, large: this.#large }, this.#run);
   }
 
   /** Lets other work on a large document take turns with conversions. */
-  inTurn<T>(name: string, work: () => Promise<T>): Promise<T> {
-    return this.#large.run(name, 0, work);
-  }
+  readonly inTurn = <T>(name: string, work: () => Promise<T>): Promise<T> => this.#large.run(name, 0, work);
 
   /** See `Peer.read`. */
   async read<Format extends ContentFormat>(name: string, options: ReadOptions<Format>): Promise<ReadResult<Format>> {

@@ -9,25 +9,23 @@ import type { EndDocument } from "../../companions/row-marks.ts";
 import { finishErasure } from "../../documents/erasure-report.ts";
 import type { ErasureReportParts } from "../../documents/erasure-report.ts";
 import type { ErasedState } from "../../documents/erasures.ts";
-import { encodeTokenText } from "../../documents/fresh-reads.ts";
-import type { Kernel } from "../../documents/kernel.ts";
+import type { Kernel, Uses } from "../../documents/kernel.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import { rename } from "../lineage/index.ts";
 import type { RenameOptions, RenameParts } from "../lineage/index.ts";
 import type { Loader } from "../loading/index.ts";
 import type { PeerRows } from "../storing/index.ts";
 
-interface Uses extends Pick<RenameParts, "copier" | "authors" | "finisher">, Omit<ErasureReportParts, keyof Kernel> {
+interface DeletionsParts extends RenameParts, ErasureReportParts {
   readonly loader: Loader | undefined;
   readonly rows: PeerRows | undefined;
 }
 
 export class Deletions {
-  readonly #parts: Kernel & Uses & RenameParts;
+  readonly #parts: DeletionsParts;
 
-  constructor(kernel: Kernel, uses: Uses) {
-    const tokenOf = (name: string): string => encodeTokenText(kernel.replica.stateToken(name, kernel.clock()));
-    this.#parts = { ...kernel, ...uses, tokenOf };
+  constructor(kernel: Kernel, uses: Uses<DeletionsParts>) {
+    this.#parts = { ...kernel, ...uses };
   }
 
   /** Every call that deletes, erases or renames a document goes through here. */

@@ -20,8 +20,7 @@ export class Files {
   #loaded: Promise<PeerFiles> | undefined;
 
   constructor(kernel: Kernel, erasures: Erasures) {
-    const isCatchingUp = (): boolean => kernel.replica.status(kernel.clock()).catchingUp !== undefined;
-    this.unfinished = new UnfinishedUploads({ ...kernel, isCatchingUp });
+    this.unfinished = new UnfinishedUploads(kernel);
     this.#parts = { ...kernel, unfinished: this.unfinished, uploadFolder: new UploadFolder(kernel.store.folder) };
     // Resumable uploads lie outside the database.
     erasures.register({ kind: "scrubbed", scrub: () => this.#sweepUploads() });

@@ -8,12 +8,10 @@ import type { Kernel } from "../../documents/kernel.ts";
 import { unlessFollower } from "../../documents/writer.ts";
 import type { DueNames, Handler } from "../../engine/name-queue.ts";
 
-export interface UnfinishedUploadsParts extends Pick<
+type UnfinishedUploadsParts = Pick<
   Kernel,
-  "store" | "writer" | "queue" | "committed" | "assertOpen"
-> {
-  readonly isCatchingUp: () => boolean;
-}
+  "store" | "replica" | "clock" | "writer" | "queue" | "committed" | "assertOpen"
+>;
 
 interface Running {
   readonly abort: AbortController;
@@ -70,10 +68,10 @@ export class UnfinishedUploads implements Handler {
   }
 
   async handle(marker: string): Promise<boolean> {
-    const { store, writer, committed, assertOpen } = this.#parts;
+    const { store, replica, clock, writer, committed, assertOpen } = this.#parts;
     if (this.#running.has(marker)) return true;
     // The disk may be an old snapshot, and other peers may have the rest of the upload.
-    if (!this.#ended.has(marker) && this.#parts.isCatchingUp()) return false;
+    if (!this.#ended.has(marker) && replica.status(clock()).catchingUp !== undefined) return false;
     await committed();
     await store.syncs.synced();
     assertOpen();

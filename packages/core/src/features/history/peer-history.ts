@@ -30,17 +30,14 @@ import type {
   RevertResult,
 } from "../../api/history.ts";
 import type { Acting } from "../../documents/actor.ts";
-import type { Kernel } from "../../documents/kernel.ts";
+import type { Kernel, Uses } from "../../documents/kernel.ts";
 
 /** The aspects that a past state can have. */
 export type PastAspect = (typeof DETAIL)[number];
 
 export type DescribedPast<Some extends PastAspect> = Omit<PastDetail, Aspect> & Pick<Aspects, Some>;
 
-export interface PeerHistoryParts extends Pick<
-  Kernel,
-  "reader" | "writer" | "handles" | "tasks" | "store" | "assertOpen"
-> {
+interface PeerHistoryParts extends Pick<Kernel, "reader" | "writer" | "handles" | "tasks" | "store" | "assertOpen"> {
   readonly times: ArrivalTimes;
 }
 
@@ -48,9 +45,9 @@ export class PeerHistory {
   readonly #parts: PeerHistoryParts;
   readonly #run: RunTask<typeof TASKS>;
 
-  constructor(parts: PeerHistoryParts) {
-    this.#parts = parts;
-    this.#run = parts.tasks.of("history");
+  constructor(kernel: Kernel, uses: Uses<PeerHistoryParts>) {
+    this.#parts = { ...kernel, ...uses };
+    this.#run = kernel.tasks.of("history");
   }
 
   /** Errors: YARROW_CONFIG_INVALID. */

@@ -28,16 +28,15 @@ import type { Kernel } from "../../documents/kernel.ts";
 import { deletedMeanwhile } from "../../documents/writer.ts";
 import type { TASKS } from "./plan.ts";
 import type { Finisher } from "./finisher.ts";
+import { encodeTokenText } from "../../documents/fresh-reads.ts";
 
 export interface RenameParts extends Pick<
   Kernel,
-  "writer" | "committed" | "store" | "tasks" | "assertMayDelete" | "assertOpen"
+  "replica" | "clock" | "writer" | "committed" | "store" | "tasks" | "assertMayDelete" | "assertOpen"
 > {
   readonly copier: DocumentCopier;
   readonly authors: AuthorRecorder;
   readonly finisher: Finisher;
-  /** A consistency token for a document's current state. */
-  readonly tokenOf: (name: string) => string;
 }
 
 export interface RenameOptions extends CopyOptions {
@@ -79,7 +78,7 @@ export async function rename(
     assertOpen();
     await parts.authors.renamedTo(target);
     assertOpen();
-    return { token: parts.tokenOf(to), records };
+    return { token: encodeTokenText(parts.replica.stateToken(to, parts.clock())), records };
   });
 }
 

@@ -31,6 +31,7 @@ import { Reloader } from "./reloader.ts";
 import { RowMerger } from "./row-merger.ts";
 import { stateOf } from "./row.ts";
 import type { Row } from "./row.ts";
+import type { Kernel, Uses } from "../../documents/kernel.ts";
 
 interface Running {
   readonly done: Promise<void>;
@@ -57,7 +58,8 @@ export class Loader {
   #polledThrough: ArrivalSequence = 0;
   #closed: Error | undefined;
 
-  constructor(parts: LoaderParts) {
+  constructor(kernel: Kernel, uses: Uses<LoaderParts>) {
+    const parts = { ...kernel, ...uses };
     this.#parts = parts;
     this.calls = new HookCalls(parts);
     this.states = new LoadedStates(parts.store, parts.writer, parts.log);

@@ -20,7 +20,7 @@ import { RevocationList } from "../../auth/revocation-list.ts";
 import type { Revocation } from "../../auth/revocation-list.ts";
 import type { Revoker } from "../../auth/revoker.ts";
 import { appendEdit } from "../../documents/append-edit.ts";
-import type { Kernel } from "../../documents/kernel.ts";
+import type { Kernel, Uses } from "../../documents/kernel.ts";
 import { continuedId } from "../../documents/own-clients.ts";
 import type { Output } from "../../engine/loop.ts";
 import type { Authentication } from "../../sessions/authentication.ts";
@@ -29,7 +29,7 @@ import { RECORDS_ROOT, checkRevocation, dayOf, isPermanent, readRecords, without
 import { RevocationCopy } from "./revocation-copy.ts";
 import type { Copied } from "./revocation-copy.ts";
 
-export interface RevocationsParts extends Pick<Kernel, "store" | "reader" | "log" | "writer" | "names"> {
+interface RevocationsParts extends Pick<Kernel, "store" | "reader" | "log" | "writer" | "names"> {
   /** Undefined if authentication is off. The peer can still write records for the others. */
   readonly authentication: Authentication | undefined;
 }
@@ -74,9 +74,9 @@ export class Revocations {
   #oldBefore = "";
   #expiry: NodeJS.Timeout | undefined;
 
-  constructor(parts: RevocationsParts) {
-    this.#parts = parts;
-    this.#copy = new RevocationCopy(parts.store.folder, parts.log);
+  constructor(kernel: Kernel, uses: Uses<RevocationsParts>) {
+    this.#parts = { ...kernel, ...uses };
+    this.#copy = new RevocationCopy(kernel.store.folder, kernel.log);
   }
 
   start(): void {

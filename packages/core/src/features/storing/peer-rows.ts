@@ -8,7 +8,7 @@ import { NameLocks } from "../../base/concurrency/name-locks.ts";
 import { performance } from "../../base/time/performance.ts";
 import { unlessAborted } from "../../base/concurrency/unless-aborted.ts";
 import type { DeletingCall, RowEvidence } from "../../companions/row-marks.ts";
-import type { Kernel } from "../../documents/kernel.ts";
+import type { Kernel, Uses } from "../../documents/kernel.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import { TIMER_MS_MAX } from "../../engine/loop.ts";
 import { CONSUMER_FLUSH_MS } from "../consumers/consumer-limits.ts";
@@ -24,14 +24,14 @@ import type { RowWriterParts } from "./row-writer.ts";
 import { watchOf } from "./silence-watch.ts";
 import type { Consumers } from "../consumers/index.ts";
 
-export interface PeerRowsParts
+interface PeerRowsParts
   extends
     Pick<Kernel, "tasks" | "replica" | "clock" | "isFollower">,
-    Pick<RowKeeperParts, "store" | "writer" | "versions" | "onBehind" | "closing">,
+    Pick<RowKeeperParts, "store" | "writer" | "versions" | "closing">,
     Omit<RowWriterParts, "hook"> {
   readonly hook: LoadHook;
   readonly loading: Loader;
-  readonly consumers: Pick<Consumers, "consumeForStore">;
+  readonly consumers: Consumers;
 }
 
 export class PeerRows {
@@ -42,7 +42,8 @@ export class PeerRows {
   readonly #roleChanges = new NameLocks();
   #consumer: Consumer | undefined;
 
-  constructor(parts: PeerRowsParts) {
+  constructor(kernel: Kernel, uses: Uses<PeerRowsParts>) {
+    const parts = { ...kernel, ...uses };
     const { store, writer, loading } = parts;
     this.#parts = parts;
     const memory = new RowMemory(store, writer);
@@ -54,6 +55,7 @@ export class PeerRows {
       states: loading.states,
       merger: loading.merger,
       memory,
+      onBehind: (name) => parts.consumers.repeat(name),
       countLinks: () => parts.replica.status(parts.clock()).links.filter(({ state }) => state === "open").length,
       run: parts.tasks.of("rows"),
       rows: () => (this.#obstacle() === undefined ? rows : undefined),

@@ -32,9 +32,9 @@ import { removalOf } from "./removal.ts";
 import type { CapturedVersion, TASKS } from "./version-tasks.ts";
 import type { Acting } from "../../documents/actor.ts";
 import { asOperator } from "../../documents/actor.ts";
-import type { Kernel } from "../../documents/kernel.ts";
+import type { Kernel, Uses } from "../../documents/kernel.ts";
 
-export interface PeerVersionsParts extends Pick<Kernel, "tasks" | "store" | "writer" | "committed" | "assertOpen"> {
+interface PeerVersionsParts extends Pick<Kernel, "tasks" | "store" | "writer" | "committed" | "assertOpen"> {
   readonly history: PeerHistory;
   readonly authors: AuthorRecorder;
 }
@@ -45,9 +45,9 @@ export class PeerVersions {
   /** Versions that are being saved, by id. They already count towards the limits. */
   readonly #saving = new Map<string, { readonly name: string; readonly bytes: number }>();
 
-  constructor(parts: PeerVersionsParts) {
-    this.#parts = parts;
-    this.#run = parts.tasks.of("versions");
+  constructor(kernel: Kernel, uses: Uses<PeerVersionsParts>) {
+    this.#parts = { ...kernel, ...uses };
+    this.#run = kernel.tasks.of("versions");
   }
 
   async save(name: string, options: Partial<SaveVersionOptions> = {}): Promise<Version> {
