@@ -5,7 +5,7 @@
  * of those files, and loading them would be a third of its start. The mode `daemon` therefore bundles `yarrow serve` once
  * more.
  */
-import { readdirSync } from "node:fs";
+import { readdirSync, realpathSync } from "node:fs";
 import { normalize } from "node:path";
 import { fileURLToPath } from "node:url";
 import { defaultServerConditions, defineConfig } from "vite";
@@ -15,13 +15,16 @@ import { bundledLibraries } from "../../scripts/bundled-libraries.ts";
 const pathOf = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
 const threads = pathOf("../../packages/core/src/threads/");
 
-/** The modules that every start of a peer imports on demand. They share one file with all that they import. */
+/**
+ * The modules that every start of a peer imports on demand. They share one file with all that they import. The build
+ * fails if one has moved.
+ */
 const AT_START = [
   "src/main.ts",
   "src/commands/serve.ts",
   "src/serve/run-peer.ts",
   "../../packages/core/src/http/respond.ts",
-].map(pathOf);
+].map((path) => realpathSync(pathOf(path)));
 
 // One flat folder, so that threads can find their files.
 const OUTPUT: Rolldown.OutputOptions = {

@@ -8,7 +8,7 @@
  *
  * Modules that are imported on demand stay in separate files.
  */
-import { readFileSync, readdirSync } from "node:fs";
+import { readFileSync, readdirSync, realpathSync } from "node:fs";
 import { normalize } from "node:path";
 import { fileURLToPath } from "node:url";
 import { defaultServerConditions, defineConfig } from "vite";
@@ -26,8 +26,11 @@ const TYPES_ONLY = ["jose", "zod"];
 /** Libraries that the published package does not depend on are bundled. */
 const external = Object.keys({ ...dependencies, ...peerDependencies }).filter((name) => !TYPES_ONLY.includes(name));
 
-/** These must run before any library loads. A bundle loads its imports first, so they need a file of their own. */
-const FIRST = ["src/node-version.ts", "src/documents/yjs-copies.ts"].map(pathOf);
+/**
+ * These must run before any library loads. A bundle loads its imports first, so they need a file of their own. The build
+ * fails if one has moved.
+ */
+const FIRST = ["src/node-version.ts", "src/documents/yjs-copies.ts"].map((path) => realpathSync(pathOf(path)));
 const LIBRARY = ["src/index.ts"];
 const THREADS = readdirSync(pathOf("src/threads"));
 const CONSOLE = "console/dist";

@@ -14,9 +14,14 @@ interface Use {
 const TEST = /\.test\.ts$/;
 const PAGE = /\.md$|^docs\/|^llms\.txt$/;
 const LIBRARY_SOURCE = /^packages\/(?!(?:browsers|simulator|testing)\/)[^/]+\/src\//;
-/** Configuration, and the setup that runs before every test file. */
-const USED_BY_ALL =
-  /^[^/]+$|\/(?:package|tsconfig)\.json$|\/bundle\.config\.ts$|\/test\/(?:run-folder|shared-process|process-state|warm-threads)\.ts$/;
+const CONFIGURATION = /^[^/]+$|\/(?:package|tsconfig)\.json$|\/bundle\.config\.ts$/;
+/** The setup that runs before every test file. */
+const SETUP = [
+  "packages/core/test/warm-threads.ts",
+  "packages/testing/src/run-folder.ts",
+  "scripts/test/process-state.ts",
+  "scripts/test/shared-process.ts",
+];
 const GOES_BEYOND_IMPORTS = /import\.meta|process\.cwd|child_process|worker_threads|createRequire|\/dist\//;
 const NAMES_PAGES = /\.md["`$]|["`/]docs["`/]|llms\.txt/;
 /** The library's modules that load files without importing them, each with the folders of those files. */
@@ -26,6 +31,9 @@ const LOADED_FOLDERS: Readonly<Record<string, readonly string[]>> = {
   "packages/core/src/base/threads/thread-files.ts": ["packages/core/src/threads/"],
   "packages/core/src/http/console-page.ts": ["apps/console/", "packages/ui/"],
 };
+
+/** A test proves that these exist. An entry whose file has moved would select too few tests. */
+export const LISTED_PATHS = [...SETUP, ...Object.entries(LOADED_FOLDERS).flat(2)];
 
 /** `changed` may include files that have been deleted. */
 export function affectedTests(workspace: Workspace, changed: readonly string[]): string[] {
@@ -46,7 +54,7 @@ export function affectedTests(workspace: Workspace, changed: readonly string[]):
 
 /** The changed files that select every test. */
 export function usedByAllTests(changed: readonly string[]): string[] {
-  return changed.filter((path) => !PAGE.test(path) && USED_BY_ALL.test(path));
+  return changed.filter((path) => !PAGE.test(path) && (CONFIGURATION.test(path) || SETUP.includes(path)));
 }
 
 function modulesMatching({ modules }: Workspace, pattern: RegExp): string[] {

@@ -1,10 +1,10 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
-import { affectedTests, usedByAllTests } from "../changed/affected-tests.ts";
+import { LISTED_PATHS, affectedTests, usedByAllTests } from "../changed/affected-tests.ts";
 import { changedFiles } from "../changed/changed-files.ts";
 import { readWorkspace } from "../tidy/workspace.ts";
 import { LONG } from "@yarrow/testing/rounds";
@@ -51,6 +51,10 @@ test("a change of a helper selects the tests of other packages that import it", 
 
 test("the selection names the files for which it takes every test", () => {
   expect(usedByAllTests(["README.md", "pnpm-lock.yaml", "packages/core/src/job.ts"])).toEqual(["pnpm-lock.yaml"]);
+});
+
+test("every path that the selection lists exists", () => {
+  expect(LISTED_PATHS.filter((path) => !existsSync(new URL(`../../${path}`, import.meta.url)))).toEqual([]);
 });
 
 test("the selection knows each module of the library that locates files by itself", LONG, () => {

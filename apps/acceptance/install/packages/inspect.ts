@@ -1,9 +1,13 @@
 /** Checks the tarball with `publint --strict` and `attw` (type declarations in every resolution mode), and checks its file list. */
+import { access } from "node:fs/promises";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { linkedFiles } from "@yarrow/scripts/tidy/packed-manual.ts";
 import { run } from "@yarrow/testing/run";
 
 const root = fileURLToPath(new URL("../../../..", import.meta.url));
+/** Only tests and the simulator use it. */
+const MEMORY_STORE = "replica/dist/memory/";
 
 /** Rejects with a description of the first problem. */
 export async function inspect(tarball: string): Promise<void> {
@@ -29,11 +33,12 @@ export async function inspect(tarball: string): Promise<void> {
   ]
     .map((name) => `package/${name}`)
     .filter((name) => !listed.includes(name));
+  await access(join(root, "packages", MEMORY_STORE.replace("dist", "src")));
   const useless = listed.filter(
     (name) =>
       /^package\/docs\/internals\/|\/node_modules\//.test(name) ||
-      (name.startsWith("package/lib/") &&
-        /\.d\.ts\.map$|(?<!\.d)\.ts$|\.tsbuildinfo$|\/test\/|\/replica\/dist\/memory\//.test(name)),
+      (name.startsWith("package/lib/") && /\.d\.ts\.map$|(?<!\.d)\.ts$|\.tsbuildinfo$|\/test\//.test(name)) ||
+      name.startsWith(`package/lib/${MEMORY_STORE}`),
   );
   if (missing.length > 0) throw new Error(`the tarball is missing ${missing.join(", ")}`);
   if (useless.length > 0) throw new Error(`the tarball contains unnecessary files: ${useless.join(", ")}`);
