@@ -7,6 +7,7 @@ import { defaultExclude, defineConfig } from "vitest/config";
 import type { TestProjectInlineConfiguration } from "vitest/config";
 import { BaseSequencer } from "vitest/node";
 import type { TestSpecification } from "vitest/node";
+import { LONGEST } from "./scripts/test-parts.mjs";
 
 const named = (pattern: string): string[] => [
   `{packages,apps}/*/test/**/${pattern}`,
@@ -70,7 +71,7 @@ const DEPLOY: TestProjectInlineConfiguration = {
 };
 
 /**
- * The folders whose files start first, in this order. The fault tests run longest, and would otherwise end alone on one
+ * The folders whose files follow `LONGEST`, in this order. The fault tests run longest, and would otherwise end alone on one
  * core. The archive, deployment and process tests mostly wait, and other tests can use that time.
  */
 const EARLY = [
@@ -82,8 +83,9 @@ const EARLY = [
 class EarlyFoldersFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const sorted = await super.sort(files);
+    const longest = LONGEST.flatMap((path) => sorted.filter(({ moduleId }) => moduleId.endsWith(path)));
     const early = EARLY.flatMap((folders) => sorted.filter(({ moduleId }) => folders.test(moduleId)));
-    return [...new Set([...early, ...sorted])];
+    return [...new Set([...longest, ...early, ...sorted])];
   }
 }
 

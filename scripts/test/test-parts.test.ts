@@ -4,7 +4,7 @@ import { join, relative } from "node:path";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { GATE, PARTS, testFiles } from "../test-parts.mjs";
+import { GATE, LONGEST, PARTS, testFiles } from "../test-parts.mjs";
 import { planOf } from "../test-plan.mjs";
 
 const ROOT = join(import.meta.dirname, "../..");
@@ -39,6 +39,10 @@ test("every path of the gate and the parts exists and has tests", () => {
   const hasTests = (path) => existsSync(join(ROOT, path)) && FILES.some((file) => file.startsWith(path));
   expect(paths.filter((path) => !hasTests(path))).toEqual([]);
   expect(paths.filter((path) => !path.endsWith("/") && !FILES.includes(path))).toEqual([]);
+});
+
+test("the files that start first exist", () => {
+  expect(FILES).toEqual(expect.arrayContaining(LONGEST));
 });
 
 test("the gate runs every file of a plain run, and none twice", () => {
