@@ -1,4 +1,4 @@
-/** The stored data of release 0.1.0, which produced the files in `0.1.0/`. Its peer was killed before a checkpoint. */
+/** The stored data of release 0.1.0 (ba84cbd6), in `0.1.0/`. Its peer was killed before a checkpoint. */
 import { join } from "node:path";
 import { createPeer, restoreBackup } from "@yarrow/core";
 import type { Peer } from "@yarrow/core";
