@@ -10,9 +10,7 @@ export function clocksOf(update: Uint8Array): Map<number, Range[]> {
   for (const struct of Y.decodeUpdate(update).structs) {
     if (struct instanceof Y.Skip) continue;
     const { client, clock } = struct.id;
-    const own = ranges.get(client) ?? [];
-    own.push([clock, clock + struct.length]);
-    ranges.set(client, own);
+    ranges.getOrInsert(client, []).push([clock, clock + struct.length]);
   }
   return ranges;
 }

@@ -103,7 +103,7 @@ class Journal {
         return arrived;
       });
       client.close();
-      this.linesByDocument.set(name, [...(this.linesByDocument.get(name) ?? []), `${line} ${at}`]);
+      this.linesByDocument.getOrInsert(name, []).push(`${line} ${at}`);
     }
   }
 }

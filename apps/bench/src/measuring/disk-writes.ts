@@ -85,13 +85,12 @@ export class DiskWrites {
         unsyncedBlocks.delete(inode);
         continue;
       }
-      const unsynced = unsyncedBlocks.get(inode) ?? new Set();
+      const unsynced = unsyncedBlocks.getOrInsertComputed(inode, () => new Set());
       const before = unsynced.size;
       const end = Number(offset) + Number(length);
       for (let block = Math.floor(Number(offset) / BLOCK_BYTES); block * BLOCK_BYTES < end; block++)
         unsynced.add(block);
       blocks += unsynced.size - before;
-      unsyncedBlocks.set(inode, unsynced);
     }
     return { bytes: blocks * BLOCK_BYTES, syncs };
   }

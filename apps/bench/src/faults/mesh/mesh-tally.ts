@@ -117,8 +117,7 @@ export class MeshTally implements MeshWatcher {
       if (byte < 0x80) break;
       scale *= 128;
     }
-    const known = this.#bySequence.get(origin) ?? new Map<number, Written>();
-    this.#bySequence.set(origin, known);
+    const known = this.#bySequence.getOrInsertComputed(origin, () => new Map());
     const before = known.get(sequence);
     if (before !== undefined) return before;
     const written = this.#written.get(origin)?.at(-1);
@@ -128,9 +127,7 @@ export class MeshTally implements MeshWatcher {
   }
 
   #shownOf(origin: number): Uint32Array {
-    const known = this.#shown.get(origin) ?? new Uint32Array(this.#peers);
-    this.#shown.set(origin, known);
-    return known;
+    return this.#shown.getOrInsertComputed(origin, () => new Uint32Array(this.#peers));
   }
 }
 

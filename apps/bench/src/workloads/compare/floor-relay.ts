@@ -59,8 +59,7 @@ new WebSocketServer({ host: "127.0.0.1", port: Number(port) }).on("connection", 
 });
 
 function roomOf(name: string): Room {
-  if (!rooms.has(name)) rooms.set(name, { name, history: [], tabs: new Map() });
-  return rooms.get(name)!;
+  return rooms.getOrInsertComputed(name, () => ({ name, history: [], tabs: new Map() }));
 }
 
 function addLink(link: WebSocket): void {
