@@ -9,6 +9,7 @@ import { spawn } from "node:child_process";
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
+import { setTimeout as delay } from "node:timers/promises";
 import { shellQuote } from "@yarrow/core/command";
 import { MultilineError } from "../failure.ts";
 import { COMMAND_FILE } from "../runtime-paths.ts";
@@ -102,7 +103,7 @@ export class PeerProcess {
       const answer = await fetch(address, { signal }).catch(() => undefined);
       await answer?.body?.cancel();
       if (answer?.ok) return true;
-      await pause(50, signal);
+      await delay(50, undefined, { signal }).catch(() => {});
     }
     return false;
   }
@@ -159,11 +160,4 @@ function serveArguments(options: PeerProcessOptions): string[] {
 function ownEnvironment(): NodeJS.ProcessEnv {
   const kept = Object.entries(process.env).filter(([name]) => !name.startsWith("YARROW_") || name === "YARROW_DEBUG");
   return Object.fromEntries(kept);
-}
-
-function pause(ms: number, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const timer = setTimeout(resolve, ms);
-    signal.addEventListener("abort", () => resolve(clearTimeout(timer)), { once: true });
-  });
 }

@@ -68,8 +68,8 @@ async function spoolRows(pages: Pages, spool: Spool, clusterIdOf: ClusterIdOf): 
       const cells: unknown[] = [name];
       for (const [path, leaf] of leavesOf(value)) {
         const key = JSON.stringify(path);
-        if (!columns.has(key)) columns.set(key, headers.push(headerOf(path)) - 1);
-        cells[columns.get(key)!] = leaf;
+        const column = columns.getOrInsertComputed(key, () => headers.push(headerOf(path)) - 1);
+        cells[column] = leaf;
       }
       if (headers.length >= COLUMNS_MAX)
         throw usageError(`the records need more than ${count(COLUMNS_MAX, "column")}`, "Export them without --csv.");

@@ -102,7 +102,7 @@ function checksumsOf(value: Fields): Checksums {
 }
 
 function add(cells: Checksums, key: number, form: number): void {
-  cells.set(key, [...(cells.get(key) ?? []), form]);
+  cells.getOrInsert(key, []).push(form);
 }
 
 function keyOf(header: string): number {

@@ -121,7 +121,7 @@ export function stdoutTarget(): ExportTarget {
 }
 
 function jsonLine(name: string, exported: Exported): ExportLine {
-  return exported instanceof Uint8Array ? { name, update: base64(exported) } : { name, ...stateFields(exported) };
+  return exported instanceof Uint8Array ? { name, update: exported.toBase64() } : { name, ...stateFields(exported) };
 }
 
 export function stateFields({ companion, incarnation, fence, update }: DocumentState): StateFields {
@@ -129,12 +129,8 @@ export function stateFields({ companion, incarnation, fence, update }: DocumentS
     companion,
     incarnation,
     fence: fence.length === 0 ? undefined : [...fence],
-    content: update.length === 0 ? undefined : base64(update),
+    content: update.length === 0 ? undefined : update.toBase64(),
   };
-}
-
-function base64(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString("base64");
 }
 
 /** Characters per gzip block when the export's name ends in .gz. Larger blocks would barely compress better. */
