@@ -29,7 +29,8 @@ export async function withPeer<T>(
 ): Promise<T> {
   const { data, url, adminToken, atOnce } = target;
   const space = await selectorOf(target);
-  const client = url === undefined ? await connectControl(data, atOnce, space) : connectUrl(url, adminToken, space);
+  await using client =
+    url === undefined ? await connectControl(data, atOnce, space) : connectUrl(url, adminToken, space);
   signal?.addEventListener("abort", () => void client.close(), { once: true });
   try {
     return await ask(client);
@@ -39,8 +40,6 @@ export async function withPeer<T>(
     // An access token may not be allowed to read the status.
     const status = await client.ask("GET /status").catch(() => undefined);
     throw spaceRequired(status === undefined ? undefined : replicasOf(status));
-  } finally {
-    await client.close();
   }
 }
 

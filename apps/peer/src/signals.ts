@@ -32,7 +32,8 @@ const RELOAD_SIGNALS: readonly NodeJS.Signals[] = IS_WINDOWS ? [] : ["SIGHUP", "
 /** The outputs that were terminals at start-up. After a hang-up they can no longer be recognized. */
 const TERMINALS = [1, 2].filter((output) => isatty(output));
 
-export interface StopRequest {
+/** Disposing of it releases it. */
+export interface StopRequest extends Disposable {
   /** Resolves with the signal at the first request. */
   readonly requested: Promise<NodeJS.Signals>;
   /** Restores Node's default handling of the signals. */
@@ -59,12 +60,10 @@ export function onStopSignal(atOnce: () => void = () => {}, { handsOver = false 
     }
   };
   for (const signal of STOP_SIGNALS) process.on(signal, listener);
-  return {
-    requested,
-    release: () => {
-      for (const signal of STOP_SIGNALS) process.off(signal, listener);
-    },
+  const release = (): void => {
+    for (const signal of STOP_SIGNALS) process.off(signal, listener);
   };
+  return { requested, release, [Symbol.dispose]: release };
 }
 
 /**

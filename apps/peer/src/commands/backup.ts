@@ -158,8 +158,8 @@ export async function withBackupProgress<T>(
   json: boolean,
   work: (onProgress: (progress: BackupProgress) => void, signal: AbortSignal) => Promise<T>,
 ): Promise<T> {
-  const bar = createProgressBar(json);
-  const stop = onStopSignal();
+  using bar = createProgressBar(json);
+  using stop = onStopSignal();
   const ended = new AbortController();
   void stop.requested.then((by) => ended.abort(new YarrowError("YARROW_BACKUP_FAILED", `cancelled by ${by}`)));
   const onProgress = (progress: BackupProgress): void => {
@@ -167,12 +167,7 @@ export async function withBackupProgress<T>(
     if (waiting === undefined) bar.at(json ? stage : STAGES[stage], done, total);
     else bar.say(json ? JSON.stringify(progress) : `waiting for the archive: ${printable(waiting)}`);
   };
-  try {
-    return await work(onProgress, ended.signal);
-  } finally {
-    bar.end();
-    stop.release();
-  }
+  return await work(onProgress, ended.signal);
 }
 
 /** Returns the manifest as stable JSON, without the hash of each part. */

@@ -89,7 +89,7 @@ async function bridge(
   const running = new Bridge({ folder, server, rooms, stored, changed: () => wake() });
   const reporter = new Reporter(json === true);
   const ended = new AbortController();
-  const stop = onStopSignal(() => {
+  using stop = onStopSignal(() => {
     note("stopped before all documents were compared");
     // This sends the close frames at once, so that the peer does not wait for the bridge to return.
     void running.close();
@@ -117,7 +117,7 @@ async function bridge(
     if (report.equal < report.documents) return EXIT_CODES.different;
     return missing.length === 0 ? EXIT_CODES.good : EXIT_CODES.failed;
   } finally {
-    await running.close().finally(() => stop.release());
+    await running.close();
   }
 }
 

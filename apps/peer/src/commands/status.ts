@@ -69,7 +69,7 @@ async function showStatus(options: StatusOptions): Promise<ExitCode> {
 /** The peer must be running at first. After that, the watch continues across restarts. */
 async function watchStatus(options: StatusOptions): Promise<ExitCode> {
   endWithReader();
-  const stop = onStopSignal();
+  using stop = onStopSignal();
   const ended = new AbortController();
   void stop.requested.then(() => ended.abort());
   const intervalMs = Math.min(INTERVAL_MS_MAX, Math.max(INTERVAL_MS_MIN, options.interval));
@@ -85,7 +85,6 @@ async function watchStatus(options: StatusOptions): Promise<ExitCode> {
     return EXIT_CODES.good;
   } finally {
     screen.close();
-    stop.release();
   }
 }
 

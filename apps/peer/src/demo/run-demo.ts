@@ -25,7 +25,7 @@ export async function runDemo(options: DemoOptions): Promise<ExitCode> {
     auth: options.auth,
     ports: demoPorts(options.port ?? PLAYGROUND_PORT),
   });
-  const stop = onStopSignal(() => cluster.kill());
+  using stop = onStopSignal(() => cluster.kill());
   let playground: PlaygroundServer | undefined;
   try {
     const started = withSpinner(
@@ -45,7 +45,6 @@ export async function runDemo(options: DemoOptions): Promise<ExitCode> {
   } finally {
     await playground?.close();
     await cluster.stop();
-    stop.release();
   }
 }
 

@@ -10,7 +10,8 @@ const SHOW_AFTER_MS = 1_000;
 const REDRAW_INTERVAL_MS = 100;
 const LINE_INTERVAL_MS = 2_000;
 
-export interface ProgressBar {
+/** Disposing of it removes the bar. */
+export interface ProgressBar extends Disposable {
   /** Reports `done` of `total` for the stage named by `label`. */
   at(label: string, done: number, total: number): void;
   /** Prints a line that stays, in place of the bar. */
@@ -25,6 +26,9 @@ export function createProgressBar(json: boolean, out: NodeJS.WriteStream = proce
   // Work that finishes quickly shows no bar.
   let shownMs = startedMs + SHOW_AFTER_MS - interval;
   let drawn = false;
+  const end = (): void => {
+    if (drawn) out.write("\r\u001b[K");
+  };
   return {
     at(label, done, total) {
       const now = performance.now();
@@ -42,8 +46,7 @@ export function createProgressBar(json: boolean, out: NodeJS.WriteStream = proce
     say(line) {
       out.write(`${drawn ? "\r\u001b[K" : ""}${line}\n`);
     },
-    end() {
-      if (drawn) out.write("\r\u001b[K");
-    },
+    end,
+    [Symbol.dispose]: end,
   };
 }
