@@ -1,6 +1,6 @@
 /** A store that remembers many lists: what its use costs, how they expire, and how two releases share it. */
 import * as fc from "fast-check";
-import { describe, expect, it, vi } from "vitest";
+import { describe, expect, it } from "vitest";
 import { LONG } from "@yarrow/testing/rounds";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 import { engineOf } from "../../src/collection/engine/engine.ts";

@@ -20,7 +20,12 @@ async function expectContents(peer) {
 }
 
 async function expectHeld(peer) {
-  const documents = held.documents.map(({ contentDigest: _, ...listed }) => listed);
+  const documents = held.documents.map(({ name, state, incarnation, fingerprint }) => ({
+    name,
+    state,
+    incarnation,
+    fingerprint,
+  }));
   expect(peer.documents({ deleted: true })).toMatchObject(documents);
   expect(peer.status().root).toBe(held.root);
   await expectContents(peer);
