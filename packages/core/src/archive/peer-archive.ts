@@ -2,9 +2,9 @@
  * The main-thread side of archiving: joins the archive thread, joins again if the archiver fails, and turns its reports
  * into status, log lines and problems. The peer never waits for an upload.
  */
-import { abortWith } from "@yarrow/client/wire";
 import { REPLICA_DEFAULTS } from "@yarrow/replica";
 import type { Fact, LinkId, ReplicaConfig, Store } from "@yarrow/replica";
+import { ChildController } from "../base/concurrency/child-controller.ts";
 import { sleep } from "../base/time/background.ts";
 import type { Delays } from "../base/time/delays.ts";
 import { messageOf } from "../base/errors/error-message.ts";
@@ -152,8 +152,7 @@ export class PeerArchive {
   }
 
   async #erase(name: string, signal: AbortSignal): Promise<number | undefined> {
-    const deadline = new AbortController();
-    const release = abortWith(deadline, signal, AbortSignal.timeout(ERASING_MS));
+    using deadline = new ChildController(signal, AbortSignal.timeout(ERASING_MS));
     let told: ((name: string, objects: number) => void) | undefined;
     const erased = new Promise<number>((resolve) => {
       told = (erasedName, objects) => erasedName === name && resolve(objects);
@@ -167,7 +166,6 @@ export class PeerArchive {
       signal.throwIfAborted();
       return undefined;
     } finally {
-      release();
       if (told !== undefined) this.#erasing.delete(told);
     }
   }

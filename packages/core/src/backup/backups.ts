@@ -1,9 +1,9 @@
 /** The backup queue of a running peer: runs one backup at a time and tracks the results. */
 import fs from "node:fs";
 import path from "node:path";
-import { abortWith } from "@yarrow/client/wire";
 import type { Incarnation } from "@yarrow/protocol";
 import { YarrowError } from "@yarrow/protocol";
+import { ChildController } from "../base/concurrency/child-controller.ts";
 import { messageOf } from "../base/errors/error-message.ts";
 import { BACKUP_BYTES_PER_SECOND } from "../base/limits.ts";
 import { performance } from "../base/time/performance.ts";
@@ -98,8 +98,7 @@ export class Backups {
     options.signal?.throwIfAborted();
     const before = this.#current;
     const job = { file: path.resolve(file), force, bytesPerSecond: maxBytesPerSecond, order };
-    const cancelled = new AbortController();
-    const release = abortWith(cancelled, this.#closing.signal, options.signal);
+    const cancelled = new ChildController(this.#closing.signal, options.signal);
     const { signal } = cancelled;
     const begin = async (): Promise<BackupManifest> => {
       // A restored standby would otherwise search its last edits for conflicts again.
@@ -110,7 +109,7 @@ export class Backups {
       );
       return backupSlots.run(() => this.#run(job, options), signal);
     };
-    const run = this.#turn(before, signal, options).then(begin).finally(release);
+    const run = this.#turn(before, signal, options).then(begin).finally(cancelled.release);
     this.#current = Promise.allSettled([before, run]);
     return run;
   }
@@ -158,8 +157,7 @@ export class Backups {
       if (held) store.holdCheckpoints(false);
       held = false;
     };
-    const cancelled = new AbortController();
-    const release = abortWith(cancelled, signal, this.#closing.signal);
+    using cancelled = new ChildController(signal, this.#closing.signal);
     try {
       const manifest = await runBackup(
         { kind: "write", folder, filling, ...job },
@@ -188,7 +186,6 @@ export class Backups {
       throw error;
     } finally {
       this.#status = { ...this.#status, running: undefined };
-      release();
       letGo();
       ended();
     }

@@ -4,11 +4,11 @@
  * holders of copies, which this module scrubs in the background. The database records that a scrub is due, so it resumes
  * after a crash.
  */
-import { abortWith } from "@yarrow/client/wire";
 import { ERASURE_STEP, isAlive, lastErasure, YarrowError } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { checkName, StoreFullError } from "@yarrow/replica";
 import type { DocumentRow, Fact } from "@yarrow/replica";
+import { ChildController } from "../base/concurrency/child-controller.ts";
 import { sleep } from "../base/time/background.ts";
 import { performance } from "../base/time/performance.ts";
 import { fenceOf } from "../companions/records.ts";
@@ -229,9 +229,8 @@ export class Erasures {
     const erased = [...former].flatMap((one) => this.#companions.erased(one));
     const hidden = [...this.#companions.outdated(name), ...erased, ...this.#parts.filesOf(name)];
     const names = [name, ...former, ...hidden.map((row) => row.name)];
-    const ended = new AbortController();
-    const release = abortWith(ended, signal, this.#parts.closing);
-    const counts = await Promise.all(names.map((one) => archive.erase(one, ended.signal))).finally(release);
+    using ended = new ChildController(signal, this.#parts.closing);
+    const counts = await Promise.all(names.map((one) => archive.erase(one, ended.signal)));
     // An object usually holds several of these documents, so the counts cannot be added.
     return {
       url: archive.url,
@@ -246,14 +245,11 @@ export class Erasures {
   async wiped(signal: AbortSignal | undefined, timeoutMs: number = WIPED_MS): Promise<void> {
     checkTimeout(timeoutMs);
     const timeout = AbortSignal.timeout(timeoutMs);
-    const ended = new AbortController();
-    const release = abortWith(ended, signal, this.#parts.closing, timeout);
+    using ended = new ChildController(signal, this.#parts.closing, timeout);
     try {
       if (this.#running !== undefined) await unlessAborted(this.#running, ended.signal);
     } catch (error) {
       throw error === timeout.reason ? notYetWiped(timeoutMs) : error;
-    } finally {
-      release();
     }
     if (!this.#isUnfit) return;
     throw new YarrowError("YARROW_STORE_FAILED", UNFIT, {

@@ -2,7 +2,7 @@
 import { isUtf8 } from "node:buffer";
 import { YarrowError } from "@yarrow/protocol";
 import type { z } from "zod";
-import { childController } from "../base/concurrency/child-controller.ts";
+import { ChildController } from "../base/concurrency/child-controller.ts";
 import { JSON_VALUES_MAX, REQUEST_PROGRESS_BYTES } from "../base/limits.ts";
 import { unlessAborted } from "../base/concurrency/unless-aborted.ts";
 import { UPLOAD_SMALL_BYTES, uploads } from "../base/memory/upload-budget.ts";
@@ -126,7 +126,7 @@ async function* chunksWithinBudget(
   memoryBytes = Number.POSITIVE_INFINITY,
 ): AsyncGenerator<Uint8Array, void> {
   signal.throwIfAborted();
-  const refused = childController(signal);
+  const refused = new ChildController(signal);
   const ended = refused.signal;
   let resume = (): void => undefined;
   const upload = uploads.begin(user, { resume: () => resume(), refuse: (why) => refused.abort(refusalOf(why)) });

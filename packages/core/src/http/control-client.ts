@@ -21,6 +21,7 @@ import type { PeerStatus } from "../api/status.ts";
 import { createAgent } from "../base/network/racing-agent.ts";
 import { defaultAuthorities } from "../base/network/trusted-authorities.ts";
 import { shellQuote } from "../base/errors/shell-quote.ts";
+import { scopedTimeout } from "../base/time/scoped-timeout.ts";
 import { HttpClient } from "./client.ts";
 import { busy, connectToPeer, CONTROL_ANSWER_MS } from "./control-connect.ts";
 import { API_MARK, assertSupportedRelease } from "./peer-release.ts";
@@ -219,13 +220,9 @@ class PeerClient implements AsyncDisposable {
   /** Checks that the peer responds, and its release. Only this has a timeout, because real requests may take long. */
   async #probe(): Promise<void> {
     const silent = new AbortController();
-    const timer = setTimeout(() => silent.abort(this.#silent()), CONTROL_ANSWER_MS);
-    try {
-      const headers = await this.#http.probe(silent.signal);
-      if (headers[API_MARK.header] !== API_MARK.value) await this.#checkRelease(silent.signal);
-    } finally {
-      clearTimeout(timer);
-    }
+    using _timer = scopedTimeout(() => silent.abort(this.#silent()), CONTROL_ANSWER_MS);
+    const headers = await this.#http.probe(silent.signal);
+    if (headers[API_MARK.header] !== API_MARK.value) await this.#checkRelease(silent.signal);
   }
 
   async #checkRelease(signal: AbortSignal): Promise<void> {

@@ -13,6 +13,7 @@ import type { Socket } from "node:net";
 import { join, resolve } from "node:path";
 import { removeAsync } from "../base/files/held-files.ts";
 import { replaceFile } from "../base/files/private-file.ts";
+import { scopedTimeout } from "../base/time/scoped-timeout.ts";
 import type { SocketLocation } from "./control-path.ts";
 
 const PIPE_FILE = "control.pipe";
@@ -103,14 +104,12 @@ export function authenticatePipe(socket: Socket, secret: Buffer, deadlineMs = HA
 async function handshake(socket: Socket, deadlineMs: number, exchange: () => Promise<void>): Promise<void> {
   // An error also closes the socket, which `receive` notices.
   socket.on("error", () => undefined);
-  const timer = setTimeout(() => socket.destroy(), deadlineMs);
+  using _timer = scopedTimeout(() => socket.destroy(), deadlineMs);
   try {
     await exchange();
   } catch (error) {
     socket.destroy();
     throw error;
-  } finally {
-    clearTimeout(timer);
   }
 }
 

@@ -1,5 +1,5 @@
 /** An adapter between the HTTP API and the Fetch API, for frameworks that use `Request` and `Response`. */
-import { childController } from "../base/concurrency/child-controller.ts";
+import { ChildController } from "../base/concurrency/child-controller.ts";
 import type { HttpRequest } from "./guard.ts";
 import type { Reply } from "./reply.ts";
 
@@ -8,7 +8,7 @@ export async function answerFetch(
   respond: (request: HttpRequest, done: AbortSignal) => Promise<Reply>,
 ): Promise<Response> {
   const { pathname, searchParams } = new URL(request.url);
-  const done = childController(request.signal);
+  const done = new ChildController(request.signal);
   const converted: HttpRequest = {
     method: request.method,
     path: pathname,

@@ -9,7 +9,7 @@
  * 3. After a matching revocation, neither a result nor a handler's error leaves until `authorize` has answered again.
  */
 import type { AskingRequest } from "../api/auth.ts";
-import { childController } from "../base/concurrency/child-controller.ts";
+import { ChildController } from "../base/concurrency/child-controller.ts";
 import { HttpError } from "./error-reply.ts";
 import { includes } from "./rights.ts";
 import type { Right } from "./rights.ts";
@@ -97,7 +97,7 @@ export class RequestAccess {
   constructor(guard: Guard, done: AbortSignal) {
     this.#guard = guard;
     this.#done = done;
-    this.#ended = childController(done);
+    this.#ended = new ChildController(done);
     this.signal = this.#ended.signal;
   }
 

@@ -6,10 +6,10 @@
  *    them, which commits the edits that were still queued.
  * 3. Background work is hurried only when nothing is left to exchange, so that it sees all edits of an outage at once.
  */
-import { abortWith } from "@yarrow/client/wire";
 import { YarrowError } from "@yarrow/protocol";
 import type { Peer } from "../api/peer.ts";
 import type { SettledOptions } from "../api/settled.ts";
+import { ChildController } from "../base/concurrency/child-controller.ts";
 import { clearTimeout, setTimeout, sleep } from "../base/time/background.ts";
 import { SETTLED_TIMEOUT_MS } from "../base/limits.ts";
 import { performance } from "../base/time/performance.ts";
@@ -52,8 +52,7 @@ export async function settled<Doc>(
   const settling = new Settling(Array.from(list, lookUp));
   const late = new AbortController();
   const timer = setTimeout(() => late.abort(), Math.min(timeoutMs, TIMER_MS_MAX));
-  const ended = new AbortController();
-  const release = abortWith(ended, signal, late.signal);
+  using ended = new ChildController(signal, late.signal);
   try {
     await settling.run(ended.signal);
   } catch (error) {
@@ -61,7 +60,6 @@ export async function settled<Doc>(
       ? timedOut(timeoutMs, [...new Set(settling.describe())])
       : error;
   } finally {
-    release();
     clearTimeout(timer);
   }
 }

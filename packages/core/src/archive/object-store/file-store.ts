@@ -15,8 +15,8 @@ import type { Stats } from "node:fs";
 import { lstat, mkdir, opendir, stat } from "node:fs/promises";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
-import { abortWith } from "@yarrow/client/wire";
 import { YarrowError } from "@yarrow/protocol";
+import { ChildController } from "../../base/concurrency/child-controller.ts";
 import { removeAsync, renameAsync } from "../../base/files/held-files.ts";
 import { openFile } from "../../base/files/open-file.ts";
 import { unlessAborted } from "../../base/concurrency/unless-aborted.ts";
@@ -213,8 +213,7 @@ class FileStore implements ObjectStore {
   /** Errors: YARROW_ARCHIVE_REFUSED, YARROW_ARCHIVE_UNREACHABLE, and the reason of the signal. */
   async #step<T>(failure: string, work: Work<T>, signal?: AbortSignal): Promise<T> {
     signal?.throwIfAborted();
-    const ended = new AbortController();
-    const release = abortWith(ended, signal);
+    using ended = new ChildController(signal);
     const endAfter = (ms: number): NodeJS.Timeout =>
       setTimeout(() => ended.abort(new Error(`timed out after ${Math.round(ms / 1_000)} s`)), ms).unref();
     let timer = endAfter(STEP_TIMEOUT_MS);
@@ -238,7 +237,6 @@ class FileStore implements ObjectStore {
         { cause: error, hint: hint ?? "Check that disk, or the connection to its file server." },
       );
     } finally {
-      release();
       clearTimeout(timer);
       this.#movingBytes -= ownBytes;
     }

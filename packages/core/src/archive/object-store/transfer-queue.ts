@@ -3,7 +3,7 @@
  * recently, so concurrency doubles with each round trip on a fast line, and stays low on a slow one. A fixed limit would
  * either waste the former, or leave each connection of the latter silent for minutes.
  */
-import { abortWith } from "@yarrow/client/wire";
+import { ChildController } from "../../base/concurrency/child-controller.ts";
 
 /** So many transfers always run, so that one silent connection does not stop the others. */
 const RUNNING_MIN = 2;
@@ -50,16 +50,15 @@ export class TransferQueue {
   #wait(bytes: number, signal: AbortSignal | undefined): Promise<void> {
     return new Promise((resolve, reject) => {
       // Many transfers may wait under one signal, which would warn about so many listeners.
-      const aborted = new AbortController();
-      const release = abortWith(aborted, signal);
+      const aborted = new ChildController(signal);
       const begin = (): void => {
-        release();
+        aborted.release();
         resolve();
       };
       const waiting = { bytes, begin };
       aborted.signal.addEventListener("abort", () => {
         this.#waiting.delete(waiting);
-        release();
+        aborted.release();
         reject(aborted.signal.reason);
       });
       this.#waiting.add(waiting);

@@ -1,8 +1,18 @@
 import { abortWith } from "@yarrow/client/wire";
 
-/** An `AbortController` that also aborts with `parent`, which must not live much longer than it. */
-export function childController(parent: AbortSignal): AbortController {
-  const child = new AbortController();
-  abortWith(child, parent);
-  return child;
+/**
+ * An `AbortController` that also aborts with the first of its parents that aborts, until it is released or disposed of.
+ * Until then, a parent that lives longer keeps it in memory.
+ */
+export class ChildController extends AbortController {
+  readonly release: () => void;
+
+  constructor(...parents: (AbortSignal | undefined)[]) {
+    super();
+    this.release = abortWith(this, ...parents);
+  }
+
+  [Symbol.dispose](): void {
+    this.release();
+  }
 }

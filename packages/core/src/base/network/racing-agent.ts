@@ -5,7 +5,7 @@ import http from "node:http";
 import https from "node:https";
 import type { LookupFunction, Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import { abortWith } from "@yarrow/client/wire";
+import { ChildController } from "../concurrency/child-controller.ts";
 import { raceAddresses } from "./address-race.ts";
 
 export interface RacingRequestOptions extends http.RequestOptions {
@@ -39,8 +39,7 @@ function racing(Agent: typeof http.Agent): typeof http.Agent {
       const [question] = asked;
       if (question === undefined) return socket;
       socket?.destroy();
-      const ended = new AbortController();
-      const release = abortWith(ended, options.connectSignal);
+      const ended = new ChildController(options.connectSignal);
       const open = (only: LookupFunction): Socket => super.createConnection({ ...options, lookup: only }) as Socket;
       this.#races.add(ended);
       void raceAddresses({ ...question, lookup, open, signal: ended.signal })
@@ -49,7 +48,7 @@ function racing(Agent: typeof http.Agent): typeof http.Agent {
           (error: Error) => connected?.(error, undefined as never),
         )
         .finally(() => {
-          release();
+          ended.release();
           this.#races.delete(ended);
         });
       return undefined;

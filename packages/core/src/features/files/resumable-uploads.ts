@@ -11,7 +11,7 @@
  */
 import { randomBytes } from "node:crypto";
 import type { FileHandle } from "node:fs/promises";
-import { abortWith } from "@yarrow/client/wire";
+import { ChildController } from "../../base/concurrency/child-controller.ts";
 import { nextTurn } from "../../base/time/background.ts";
 import type { LogLine } from "../../base/monitoring/log.ts";
 import { NameLocks } from "../../base/concurrency/name-locks.ts";
@@ -236,16 +236,14 @@ export class ResumableUploads {
   async #append(entry: Entry, part: UploadPart, signal?: AbortSignal): Promise<UploadRecord> {
     const { folder, closing, check, commit } = this.#parts;
     const { record } = entry;
-    const ended = new AbortController();
-    const release = abortWith(ended, closing, entry.removed.signal);
+    using ended = new ChildController(closing, entry.removed.signal);
     const result = await this.#inTurn(entry, signal, async (interrupted) => {
       const { offset, bytes, target } = record;
       if (part.offset !== offset)
         throw new ResumableError("offset", `the upload continues at offset ${offset}, not ${part.offset}`, offset);
       if (offset + (part.bytes ?? 0) > bytes) throw tooLong(record);
-      const reading = new AbortController();
       // Both signals go away with this call, so there is nothing to release.
-      abortWith(reading, ended.signal, interrupted);
+      const reading = new ChildController(ended.signal, interrupted);
       const chunks = chunksOf(part.chunks, reading.signal);
       if (record.sha256 !== undefined) {
         for await (const chunk of chunks) if (chunk.length > 0) throw tooLong(record);
@@ -269,7 +267,7 @@ export class ResumableUploads {
         await file.close();
       }
       await folder.save(record);
-    }).finally(release);
+    });
     if (result.sha256 !== undefined) await this.#forgetOldest();
     return result;
   }

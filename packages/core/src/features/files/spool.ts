@@ -8,8 +8,8 @@ import { open, unlink } from "node:fs/promises";
 import type { FileHandle } from "node:fs/promises";
 import { join } from "node:path";
 import { isUint8Array } from "node:util/types";
-import { abortWith } from "@yarrow/client/wire";
 import { YarrowError } from "@yarrow/protocol";
+import { ChildController } from "../../base/concurrency/child-controller.ts";
 import { unlessAborted } from "../../base/concurrency/unless-aborted.ts";
 import { PIECE_BYTES } from "../../companions/stored-file.ts";
 import { checkUploadFits, checkUploadMayGrow } from "../../store/disk-space/disk-space.ts";
@@ -46,13 +46,8 @@ export class Spool implements FileSource {
 
   /** Errors: YARROW_FILE_TOO_LARGE, YARROW_CONFIG_INVALID, YARROW_STORE_FULL, the stream's, and a signal's reason. */
   async fill(content: unknown, ...signals: (AbortSignal | undefined)[]): Promise<void> {
-    const ended = new AbortController();
-    const release = abortWith(ended, ...signals, this.#evicted.signal);
-    try {
-      for await (const chunk of chunksOf(content, ended.signal)) await this.#take(chunk);
-    } finally {
-      release();
-    }
+    using ended = new ChildController(...signals, this.#evicted.signal);
+    for await (const chunk of chunksOf(content, ended.signal)) await this.#take(chunk);
     if (this.bytes % PIECE_BYTES > 0) await this.#flush(this.bytes % PIECE_BYTES);
     if (this.#file !== undefined) await checkUploadFits(this.#folder, this.bytes);
     this.sha256 = this.#hash.digest("hex");

@@ -1,8 +1,8 @@
 /** Calls the `load` hook within its limits of time, concurrency and memory, and reports its failures. */
-import { abortWith } from "@yarrow/client/wire";
 import { YarrowError } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import type { Load, LoadAnswer, LoadQuestion, Store } from "../../api/load.ts";
+import { ChildController } from "../../base/concurrency/child-controller.ts";
 import { HookErrors, hookErrorMessage } from "../../base/monitoring/hook-errors.ts";
 import { HookHealth } from "../../base/monitoring/hook-health.ts";
 import type { Slots } from "../../base/concurrency/shared-slots.ts";
@@ -127,15 +127,9 @@ export class HookCalls {
   /** Reads the row of a name that the peer knows. Errors: those of `ask`. */
   async read(name: string, signal: AbortSignal): Promise<Row> {
     signal.throwIfAborted();
-    const abort = new AbortController();
-    const forward = (): void => abort.abort(signal.reason);
-    signal.addEventListener("abort", forward);
+    using abort = new ChildController(signal);
     let found!: Row;
-    try {
-      await this.ask({ name, reload: true }, abort, async (row) => void (found = row));
-    } finally {
-      signal.removeEventListener("abort", forward);
-    }
+    await this.ask({ name, reload: true }, abort, async (row) => void (found = row));
     return found;
   }
 
@@ -152,8 +146,7 @@ export class HookCalls {
 
   /** The application's Yjs state of a document, if it has one. It takes no slot, because `ask` may be holding the last. */
   async peek(name: string, aborted: AbortSignal): Promise<Uint8Array | undefined> {
-    const ended = new AbortController();
-    const release = abortWith(ended, aborted);
+    using ended = new ChildController(aborted);
     const memory = new LoadMemory(ended.signal);
     try {
       const answer = await this.#call({ name, reload: true }, ended);
@@ -165,7 +158,6 @@ export class HookCalls {
       aborted.throwIfAborted();
       return undefined;
     } finally {
-      release();
       memory.release();
     }
   }

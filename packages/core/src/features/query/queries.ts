@@ -11,13 +11,14 @@
  * call cannot be terminated. Each SQL query gets a fresh connection, so it cannot affect the next one.
  */
 import path from "node:path";
-import { abortWith } from "@yarrow/client/wire";
 import { YarrowError } from "@yarrow/protocol";
 import { endOfPrefix, lacksFirstEdit } from "@yarrow/replica";
 import type { ArrivalSequence, Fact } from "@yarrow/replica";
 import type { Peer } from "../../api/peer.ts";
 import type { QueryOptions, QueryResult, QueryStatus } from "../../api/query.ts";
+import { ChildController } from "../../base/concurrency/child-controller.ts";
 import { performance } from "../../base/time/performance.ts";
+import { scopedTimeout } from "../../base/time/scoped-timeout.ts";
 import type { SqliteStore } from "../../store/sqlite-store.ts";
 import type { SearchOptions, SearchResults } from "../../api/search.ts";
 import { requestQuarantine } from "../../documents/reader.ts";
@@ -293,18 +294,12 @@ export class Queries {
   /** Waits for reports of the projection until the condition holds, but gives up after `waitMs`. */
   async #waitUntil(isOver: () => boolean, waitMs: number, ended: AbortSignal): Promise<void> {
     const projection = this.#projection!;
-    const late = new AbortController();
-    const timer = setTimeout(() => late.abort(), waitMs);
-    const release = abortWith(late, ended);
+    using late = new ChildController(ended);
+    using _timer = scopedTimeout(() => late.abort(), waitMs);
     const { signal } = late;
-    try {
-      while (!isOver() && !signal.aborted) {
-        await projection.changed(signal);
-        this.#assertOn();
-      }
-    } finally {
-      release();
-      clearTimeout(timer);
+    while (!isOver() && !signal.aborted) {
+      await projection.changed(signal);
+      this.#assertOn();
     }
     ended.throwIfAborted();
   }

@@ -3,13 +3,13 @@
  * writes share their commits, and the writer creates new records in batches. The writes to one name keep their order.
  */
 import { setMaxListeners } from "node:events";
-import { abortWith } from "@yarrow/client/wire";
 import { stringifyJson } from "@yarrow/content";
 import { YarrowError } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
 import type { UserActor } from "@yarrow/replica";
 import type { WriteOptions } from "../../api/documents.ts";
 import type { DeletedRecord, FailedRecord, JsonRecord, WrittenRecord } from "../../api/records.ts";
+import { ChildController } from "../../base/concurrency/child-controller.ts";
 import { NameLocks } from "../../base/concurrency/name-locks.ts";
 import type { Release } from "../../base/concurrency/name-locks.ts";
 import { unlessAborted } from "../../base/concurrency/unless-aborted.ts";
@@ -82,8 +82,7 @@ export async function writeEach(
   const names = namesOf(records);
   const { copies, timeoutMs, isImport, describe = (error: YarrowError) => error.message } = request;
   parts.writer.check("records", request);
-  const cancelled = new AbortController();
-  const release = abortWith(cancelled, request.signal);
+  const cancelled = new ChildController(request.signal);
   const signal = request.signal && cancelled.signal;
   if (signal !== undefined) setMaxListeners(0, signal);
   const asking = new NameLocks();
@@ -133,7 +132,7 @@ export async function writeEach(
   };
   // Patches are computed in slices of limited time, but all deletions that are under way would share one step.
   const atOnce = mayBatch && !records.some(asksToDelete) ? BATCH_DOCUMENTS_MAX : RECORDS_WRITING_MAX;
-  const results = writeInTurns(names, atOnce, write).finally(release);
+  const results = writeInTurns(names, atOnce, write).finally(cancelled.release);
   // A batch that has been sent no longer listens to the signal.
   return mayBatch && signal !== undefined ? unlessAborted(results, signal) : results;
 }

@@ -11,9 +11,9 @@
  * 3. A call waits for that lock and that slot only while the hooks answer, so a hook may itself delete a document.
  */
 import { once } from "node:events";
-import { abortWith } from "@yarrow/client/wire";
 import { isAlive } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
+import { ChildController } from "../../base/concurrency/child-controller.ts";
 import { NameLocks } from "../../base/concurrency/name-locks.ts";
 import { Slots } from "../../base/concurrency/shared-slots.ts";
 import { withoutContext } from "../../base/time/background.ts";
@@ -183,8 +183,7 @@ export class DeletingCalls {
 
   /** Each call has its own signal, because Node.js warns of many listeners on one. */
   #untilClosed<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
-    const closed = new AbortController();
-    const release = abortWith(closed, this.#parts.closing);
-    return work(closed.signal).finally(release);
+    const closed = new ChildController(this.#parts.closing);
+    return work(closed.signal).finally(closed.release);
   }
 }

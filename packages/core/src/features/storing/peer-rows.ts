@@ -1,12 +1,13 @@
 /** Wires the `store` hook, runs its consumer group while the peer is a writer, and implements `flush` and `reset`. */
-import { abortWith } from "@yarrow/client/wire";
 import { YarrowError } from "@yarrow/protocol";
 import type { Fact } from "@yarrow/replica";
 import type { ConsumeHandler, Consumer, FlushOptions } from "../../api/consumers.ts";
 import type { ResetResult } from "../../api/load.ts";
+import { ChildController } from "../../base/concurrency/child-controller.ts";
 import { NameLocks } from "../../base/concurrency/name-locks.ts";
 import { performance } from "../../base/time/performance.ts";
 import { unlessAborted } from "../../base/concurrency/unless-aborted.ts";
+import { scopedTimeout } from "../../base/time/scoped-timeout.ts";
 import type { DeletingCall, RowEvidence } from "../../companions/row-marks.ts";
 import type { Kernel, Uses } from "../../documents/kernel.ts";
 import { incarnationOf } from "../../documents/reader.ts";
@@ -149,12 +150,10 @@ export class PeerRows {
     signal: AbortSignal | undefined,
     work: (ended: AbortSignal) => Promise<T>,
   ): Promise<T> {
-    const late = new AbortController();
+    using late = new ChildController(this.#parts.closing, signal);
     const message = `the application has not finished with ${name} in time, and may still do so`;
-    const timer = setTimeout(() => late.abort(new YarrowError("YARROW_TIMEOUT", message)), Math.min(ms, TIMER_MS_MAX));
-    using cleanup = new DisposableStack();
-    cleanup.adopt(timer, clearTimeout);
-    cleanup.defer(abortWith(late, this.#parts.closing, signal));
+    const giveUp = (): void => late.abort(new YarrowError("YARROW_TIMEOUT", message));
+    using _timer = scopedTimeout(giveUp, Math.min(ms, TIMER_MS_MAX));
     return await unlessAborted(work(late.signal), late.signal);
   }
 }

@@ -3,8 +3,10 @@ import { inspect } from "node:util";
 import { YarrowError } from "@yarrow/protocol";
 import type { ContentFormat, ContentFormats, ReadOptions } from "../../api/content.ts";
 import type { Revision, Store, StoreDeletion, StoreRequest } from "../../api/load.ts";
+import { ChildController } from "../../base/concurrency/child-controller.ts";
 import { HookErrors, hookErrorMessage } from "../../base/monitoring/hook-errors.ts";
 import { unlessAborted } from "../../base/concurrency/unless-aborted.ts";
+import { scopedTimeout } from "../../base/time/scoped-timeout.ts";
 import { EMPTY_UPDATE } from "../../documents/writer.ts";
 import { checkOptionNames } from "../../base/errors/known-options.ts";
 import type { Kernel } from "../../documents/kernel.ts";
@@ -54,11 +56,9 @@ export class RowWriter {
 
   async #call(name: string, occasion: Occasion, request: (signal: AbortSignal) => StoreRequest): Promise<unknown> {
     occasion.signal.throwIfAborted();
-    const late = new AbortController();
+    using late = new ChildController(occasion.signal);
     const expire = (): void => late.abort(new Error(`no answer within ${LOAD_TIMEOUT_MS / 1_000} s`));
-    const timer = setTimeout(expire, LOAD_TIMEOUT_MS);
-    const forward = (): void => late.abort(occasion.signal.reason);
-    occasion.signal.addEventListener("abort", forward);
+    using _timer = scopedTimeout(expire, LOAD_TIMEOUT_MS);
     try {
       return await unlessAborted((async () => this.#parts.hook(request(late.signal)))(), late.signal);
     } catch (cause) {
@@ -66,9 +66,6 @@ export class RowWriter {
       this.#parts.counters.hookFailures.store! += 1;
       this.#errors.log({ level: "error", message: "the store hook failed", fields: { name } }, cause);
       throw notStored(name, hookErrorMessage(cause), cause);
-    } finally {
-      clearTimeout(timer);
-      occasion.signal.removeEventListener("abort", forward);
     }
   }
 
