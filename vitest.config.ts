@@ -7,7 +7,6 @@ import { defaultExclude, defineConfig } from "vitest/config";
 import type { TestProjectInlineConfiguration } from "vitest/config";
 import { BaseSequencer } from "vitest/node";
 import type { TestSpecification } from "vitest/node";
-import { LONGEST } from "./scripts/test-parts.mjs";
 
 const named = (pattern: string): string[] => [
   `{packages,apps}/*/test/**/${pattern}`,
@@ -70,9 +69,17 @@ const DEPLOY: TestProjectInlineConfiguration = {
   },
 };
 
+/** Files that compute for minutes in their full form. They start first, or they would end alone on one core. */
+const LONGEST = [
+  "packages/client/test/simulation/simulation.test.ts",
+  "packages/core/test/faults/sweep.test.ts",
+  "packages/core/test/faults/faults.test.ts",
+  "packages/core/test/faults/beyond-limit.test.ts",
+];
+
 /**
- * The folders whose files follow `LONGEST`, in this order. The fault tests run longest, and would otherwise end alone on one
- * core. The archive, deployment and process tests mostly wait, and other tests can use that time.
+ * The folders whose files start next, in this order. The other fault tests are long too. The archive, deployment and
+ * process tests mostly wait, and other tests can use that time.
  */
 const EARLY = [
   /\/test\/faults\//,

@@ -58,14 +58,6 @@ export const PARTS = {
   deploy: { paths: ["apps/peer/deploy/"], steps: ["pack"], programs: ["deploy"] },
 };
 
-/** Files that compute for minutes in their full form. They start first, because they would otherwise end alone on one core. */
-export const LONGEST = [
-  "packages/client/test/simulation/simulation.test.ts",
-  "packages/core/test/faults/sweep.test.ts",
-  "packages/core/test/faults/faults.test.ts",
-  "packages/core/test/faults/beyond-limit.test.ts",
-];
-
 /** The paths of all test files, relative to the repository. */
 export function testFiles() {
   const isGenerated = (path) => ["dist", "node_modules"].includes(basename(path));

@@ -4,7 +4,7 @@ import { join, relative } from "node:path";
 import { promisify } from "node:util";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { GATE, LONGEST, PARTS, testFiles } from "../test-parts.mjs";
+import { GATE, PARTS, testFiles } from "../test-parts.mjs";
 import { planOf } from "../test-plan.mjs";
 
 const ROOT = join(import.meta.dirname, "../..");
@@ -41,8 +41,9 @@ test("every path of the gate and the parts exists and has tests", () => {
   expect(paths.filter((path) => !path.endsWith("/") && !FILES.includes(path))).toEqual([]);
 });
 
-test("the files that start first exist", () => {
-  expect(FILES).toEqual(expect.arrayContaining(LONGEST));
+test("every test file that vitest.config.ts names exists", () => {
+  const named = read("vitest.config.ts").match(/(?<=")[\w/.-]+\.test\.ts(?=")/g);
+  expect(named.filter((file) => !FILES.includes(file))).toEqual([]);
 });
 
 test("the gate runs every file of a plain run, and none twice", () => {
