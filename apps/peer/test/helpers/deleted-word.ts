@@ -37,7 +37,7 @@ async function prepare(ask, name) {
   const at = Date.now();
   await until(() => Date.now() > at + 1);
   const { token } = await json("PUT", `/documents/${name}?overwrite=true`, "Public", "text/markdown");
-  return { at: [at], version: [id], base: [id, base], since: [id, cursor], after: [token] };
+  return { at: [at], version: [id], base: [id, base], since: [id, cursor], after: [token], waitFor: [token] };
 }
 
 /** Each value of each parameter, with each format. */
