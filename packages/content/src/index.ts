@@ -8,6 +8,7 @@ export { AuthorDeletions } from "./merge/author-deletions.ts";
 export type { KnownDeletions } from "./merge/author-deletions.ts";
 export type { RemovedIds } from "./merge/removed-content.ts";
 export type { OwnIds } from "./model/draft.ts";
+export { indexOf } from "./model/items.ts";
 export { dropUnusedFormats } from "./model/unused-formats.ts";
 export { serializeSchema } from "./schema/schema-option.ts";
 export type * from "./types.ts";

@@ -12,7 +12,7 @@ import type { Tokens } from "../diff/align-text.ts";
 import { offsetId, typeIn } from "../model/items.ts";
 import type { SharedType } from "../model/items.ts";
 import { canonicalJson } from "../model/nodes.ts";
-import { offsetsBetween } from "./flat-text.ts";
+import { offsetsBetween } from "../model/sequences.ts";
 import type { FlatText } from "./flat-text.ts";
 import { CHANGED_CHARACTERS_MAX, CONTEXT_CHARACTERS, PASSAGE_WORDS, RETYPED_SHARE } from "../thresholds.ts";
 

@@ -4,6 +4,7 @@ import { NODE } from "../diff/align-text.ts";
 import { itemsOf, offsetId, typeIn } from "../model/items.ts";
 import type { IdRange, SharedType } from "../model/items.ts";
 import { lastWhere } from "../model/search.ts";
+import { offsetsBetween } from "../model/sequences.ts";
 import { formatsAfter } from "../model/units.ts";
 import type { Formats } from "../model/units.ts";
 import { COMMON_NAMES } from "../schema/editor-names.ts";
@@ -105,10 +106,6 @@ export class FlatText {
   isSpace(offset: number): boolean {
     return /\s/.test(this.text.charAt(offset));
   }
-}
-
-export function offsetsBetween(start: number, end: number): number[] {
-  return Array.from({ length: end - start }, (_, at) => start + at);
 }
 
 export function isHardBreak(item: Y.Item): boolean {

@@ -3,10 +3,10 @@ import * as Y from "yjs";
 import { idSetOf, intersection } from "../model/id-sets.ts";
 import { counterpart, descendantsOf, itemsOf, sortedEntries, typeIn } from "../model/items.ts";
 import type { SharedType } from "../model/items.ts";
+import { offsetsBetween } from "../model/sequences.ts";
 import { placeIn } from "./carried-items.ts";
 import type { Place } from "./carried-items.ts";
 import { DOUBTFUL, NOWHERE } from "./find-moves.ts";
-import { offsetsBetween } from "./flat-text.ts";
 import { checkRemains, hasMoves, isOwn, movedMeanwhile, withdraw } from "./move-context.ts";
 import type { MoveContext } from "./move-context.ts";
 

@@ -7,6 +7,7 @@
 import * as Y from "yjs";
 import { idSetOf } from "../model/id-sets.ts";
 import type { IdSet } from "../model/id-sets.ts";
+import { splitRuns } from "../model/sequences.ts";
 import type { Unit } from "../model/units.ts";
 
 export type Role =
@@ -39,7 +40,7 @@ export interface LateWords {
 /** `sequences` are the characters or elements of texts and arrays. Those without a role are skipped. */
 export function judgeWords(sequences: Iterable<Iterable<Unit>>, roleOf: (unit: Unit) => Role | undefined): LateWords {
   const words = [...sequences]
-    .flatMap((units) => splitAt(partsOf(units, roleOf), isOlderSpace))
+    .flatMap((units) => splitRuns(partsOf(units, roleOf), isOlderSpace))
     .filter((word) => word.some(isTyped));
   const { joined = [], safe = [] } = Object.groupBy(words, (word) => (isJoined(word) ? "joined" : "safe"));
   const idsOf = (some: typeof words): IdSet => idSetOf(some.flat().map(({ id }) => ({ id, length: 1 })));
@@ -48,7 +49,7 @@ export function judgeWords(sequences: Iterable<Iterable<Unit>>, roleOf: (unit: U
 
 /** Whether the typing in a text or array joins an older word that its author may have replaced. */
 export function joinsWord(parts: readonly Part[]): boolean {
-  return splitAt(parts, isOlderSpace).some(isJoined);
+  return splitRuns(parts, isOlderSpace).some(isJoined);
 }
 
 export function partsOf(units: Iterable<Unit>, roleOf: (unit: Unit) => Role | undefined): (Part & Pick<Unit, "id">)[] {
@@ -78,7 +79,7 @@ function joins(word: readonly Part[], isNew: (part: Part) => boolean, isOld: (pa
   const isOldLetter = (part: Part): boolean => isOld(part) && part.kind === "letter";
   const isNewLetter = (part: Part): boolean => isNew(part) && part.kind === "letter";
   const isInside = word.slice(word.findIndex(isOldLetter), word.findLastIndex(isOldLetter)).some(isNew);
-  const runs = splitAt(word, ({ kind }) => kind === "space");
+  const runs = splitRuns(word, ({ kind }) => kind === "space");
   const mixesLetters = runs.some((run) => run.some(isOldLetter) && run.some(isNewLetter));
   const mixesPunctuation = word.some((part, at) => {
     const pair = [part, word[at + 1] ?? part];
@@ -97,13 +98,4 @@ function isOlder({ role }: Part): boolean {
 
 function isOlderSpace(part: Part): boolean {
   return part.kind === "space" && isOlder(part);
-}
-
-function splitAt<Item>(items: readonly Item[], isSeparator: (item: Item) => boolean): Item[][] {
-  const runs: Item[][] = [[]];
-  for (const item of items) {
-    if (isSeparator(item)) runs.push([]);
-    else runs.at(-1)!.push(item);
-  }
-  return runs;
 }

@@ -1,10 +1,10 @@
 /** Tells a word that has been changed in its place from one that has moved. "100" in place of "10" is no move of "10". */
 import { counterpart } from "../model/items.ts";
+import { offsetsBetween } from "../model/sequences.ts";
 import { splitWords } from "../words/split-words.ts";
 import type { ConcurrentEdits } from "./concurrent-edits.ts";
 import { NOWHERE } from "./find-moves.ts";
 import type { Moves } from "./find-moves.ts";
-import { offsetsBetween } from "./flat-text.ts";
 import type { FlatText } from "./flat-text.ts";
 
 /** The old offsets of the words that seem to have moved, although both sides have only changed them. */

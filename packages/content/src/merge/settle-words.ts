@@ -3,7 +3,7 @@ import type { DisputedWord } from "@yarrow/protocol";
 import * as Y from "yjs";
 import { staleBase } from "../base.ts";
 import { COMPARED_CHARACTERS_MAX, DISPUTED_LINE_CHARACTERS_MAX } from "../limits.ts";
-import { findItem, offsetId } from "../model/items.ts";
+import { findItem, indexOf, offsetId } from "../model/items.ts";
 import { lastWhere } from "../model/search.ts";
 import { findJoins } from "../words/find-joins.ts";
 import type { Join } from "../words/find-joins.ts";
@@ -138,7 +138,5 @@ function keepOneSide(doc: Y.Doc, text: JoinedText, { base, sides, merged }: Join
 function placeOf(doc: Y.Doc, id: Y.ID): { readonly text: Y.Text; readonly index: number } | undefined {
   const item = findItem(doc, id);
   if (!(item?.parent instanceof Y.Text) || item.parent._item?.deleted === true) return undefined;
-  let index = item.deleted ? 0 : id.clock - item.id.clock;
-  for (let left = item.left; left !== null; left = left.left) if (left.countable && !left.deleted) index += left.length;
-  return { text: item.parent, index };
+  return { text: item.parent, index: indexOf(item) + (item.deleted ? 0 : id.clock - item.id.clock) };
 }

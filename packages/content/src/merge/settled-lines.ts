@@ -5,8 +5,9 @@
 import * as Y from "yjs";
 import { counterpart } from "../model/items.ts";
 import type { SharedType } from "../model/items.ts";
+import { offsetsBetween } from "../model/sequences.ts";
 import type { ConcurrentEdits } from "./concurrent-edits.ts";
-import { FlatText, offsetsBetween } from "./flat-text.ts";
+import { FlatText } from "./flat-text.ts";
 
 export const SURPLUS = "some of the write's changes have been made already, and the rest cannot be told from them";
 

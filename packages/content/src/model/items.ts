@@ -128,3 +128,10 @@ function copyItem(
   if (source !== undefined && target !== undefined) copyContent(transaction, source, target, onCopy);
   return copy;
 }
+
+/** The index of an item among the visible content of its list or text. */
+export function indexOf(item: Y.Item): number {
+  let index = 0;
+  for (let { left } = item; left !== null; { left } = left) if (left.countable && !left.deleted) index += left.length;
+  return index;
+}

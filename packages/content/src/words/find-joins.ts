@@ -3,11 +3,12 @@
  * is a join. Two additions that merely touch are none, unless they join two numbers or repeat each other.
  */
 import { COMPARED_CHARACTERS_MAX } from "../limits.ts";
+import { offsetsBetween } from "../model/sequences.ts";
 import { possibleAdditions } from "./possible-additions.ts";
 import { editsOf, endOf, startOf, without } from "./side-edits.ts";
 import type { Replacement, SideEdits } from "./side-edits.ts";
 import { isNumber } from "./split-words.ts";
-import { BASE, MERGED, MergedText, ONE, OTHER, between } from "./stretches.ts";
+import { BASE, MERGED, MergedText, ONE, OTHER } from "./stretches.ts";
 import type { Reading, Run, Stretch } from "./stretches.ts";
 
 /** A word, or a passage that one side has rewritten. Text that a side has only added is no part of `merged`. */
@@ -236,7 +237,7 @@ function joinOf(text: MergedText, stretch: Stretch, disputed: readonly number[])
   // A side includes what it has added between its disputed characters.
   const sideOf = (side: number): Reading => {
     const own = text.read(side, disputed);
-    return own.text === "" ? own : text.read(side, between(startOf([own]), endOf([own])));
+    return own.text === "" ? own : text.read(side, offsetsBetween(startOf([own]), endOf([own])));
   };
   const [one, other, merged] = withoutCommonSpaces([sideOf(ONE), sideOf(OTHER), text.read(MERGED, disputed)]) as [
     Reading,

@@ -2,10 +2,11 @@
  * Finds the words that a side may only have added, by their text and order alone. It is the last check before a restore:
  * `side-edits.ts` goes by the old characters that a new word has, but a diff keeps those wherever they happen to fit.
  */
+import { offsetsBetween } from "../model/sequences.ts";
 import { endOf, likenessTo, sentencesOf, startOf, without } from "./side-edits.ts";
 import type { Replacement, SideEdits } from "./side-edits.ts";
 import { isNumber } from "./split-words.ts";
-import { BASE, between } from "./stretches.ts";
+import { BASE } from "./stretches.ts";
 import type { MergedText, Reading } from "./stretches.ts";
 
 /** The share of its characters that a corrected word keeps. Unrelated words share less, such as "Monday" and "today". */
@@ -25,7 +26,7 @@ function groupAdjacent(text: MergedText, replacements: readonly Replacement[]): 
   const groups: Replacement[][] = [];
   for (const replacement of replacements) {
     const last = groups.at(-1);
-    const gap = last && text.read(BASE, between(endOf(last.at(-1)!.old), startOf(replacement.old)));
+    const gap = last && text.read(BASE, offsetsBetween(endOf(last.at(-1)!.old), startOf(replacement.old)));
     if (gap === undefined || /[\p{L}\p{N}\n]/u.test(gap.text)) groups.push([replacement]);
     else last!.push(replacement);
   }

@@ -4,8 +4,9 @@
  * sentences as it had. The rest is an addition, which no choice removes.
  */
 import { countWhile } from "../model/search.ts";
+import { offsetsBetween, splitRuns } from "../model/sequences.ts";
 import { isNumber, isUnspaced } from "./split-words.ts";
-import { BASE, between } from "./stretches.ts";
+import { BASE } from "./stretches.ts";
 import type { MergedText, Reading, Stretch } from "./stretches.ts";
 
 /** Adjacent old words that a side no longer has, and the words that it has in their place, if any. */
@@ -39,8 +40,9 @@ export function editsOf(text: MergedText, stretch: Stretch, side: number): SideE
   const own = stretch.words.get(side)!;
   const inBase = new Set(base);
   const kept = new Set(own.filter((word) => inBase.has(word)));
-  const news = splitAt(own, kept);
-  const replacements = splitAt(base, kept).flatMap((old, at) => {
+  const isKept = (word: Reading): boolean => kept.has(word);
+  const news = splitRuns(own, isKept);
+  const replacements = splitRuns(base, isKept).flatMap((old, at) => {
     if (old.length === 0) return [];
     const written = withoutEarlierWords(text, old, news[at]!);
     const fresh = replacing(text, side, old, written);
@@ -60,7 +62,7 @@ export function editsOf(text: MergedText, stretch: Stretch, side: number): SideE
     added: new Set(inserted.filter((offset) => !parts.has(offset))),
     shifted: replacements
       .filter(({ shifted }) => shifted.length > 0)
-      .map(({ fresh }) => text.read(side, between(startOf(fresh), startOf(fresh.slice(-1))))),
+      .map(({ fresh }) => text.read(side, offsetsBetween(startOf(fresh), startOf(fresh.slice(-1))))),
   };
 }
 
@@ -76,15 +78,6 @@ export function startOf(words: readonly Reading[]): number {
 
 export function endOf(words: readonly Reading[]): number {
   return words.at(-1)!.offsets.at(-1)! + 1;
-}
-
-function splitAt(words: readonly Reading[], kept: ReadonlySet<Reading>): Reading[][] {
-  const parts: Reading[][] = [[]];
-  for (const word of words) {
-    if (kept.has(word)) parts.push([]);
-    else parts.at(-1)!.push(word);
-  }
-  return parts;
 }
 
 /** Editors insert a replacement after the old words, so words before those are additions. A diff can put them anywhere. */
@@ -119,7 +112,7 @@ export function sentencesOf(text: MergedText, view: number, words: readonly Read
   const sentences: Reading[][] = [];
   for (const word of words) {
     const last = sentences.at(-1);
-    if (last === undefined || SENTENCE_END.test(text.read(view, between(endOf(last), startOf([word]))).text))
+    if (last === undefined || SENTENCE_END.test(text.read(view, offsetsBetween(endOf(last), startOf([word]))).text))
       sentences.push([word]);
     else last.push(word);
   }
@@ -137,9 +130,12 @@ function charactersOf(text: MergedText, stretch: Stretch, side: number, { old, f
     const end = next === undefined ? stretch.offsets.at(-1)! + 1 : startOf([next]);
     const isChanged = (offset: number): boolean =>
       text.shows(view, offset) && text.shows(BASE, offset) !== text.shows(side, offset);
-    return [between(start, startOf(words)).filter(isChanged).reverse(), between(endOf(words), end).filter(isChanged)];
+    return [
+      offsetsBetween(start, startOf(words)).filter(isChanged).reverse(),
+      offsetsBetween(endOf(words), end).filter(isChanged),
+    ];
   };
   const deleted = separators(BASE, old);
   const around = separators(side, fresh).flatMap((offsets, at) => offsets.slice(0, deleted[at]!.length));
-  return [...between(startOf(fresh), endOf(fresh)), ...around];
+  return [...offsetsBetween(startOf(fresh), endOf(fresh)), ...around];
 }

@@ -1,4 +1,5 @@
 /** Cuts a merged text into the stretches that both sides have edited, and reads the words of each in four ways. */
+import { offsetsBetween } from "../model/sequences.ts";
 import { splitWords } from "./split-words.ts";
 
 /** The readings of a text, as bits: before both edits, after each of them, and after the merge. */
@@ -66,7 +67,7 @@ export class MergedText {
       }
       return offset;
     };
-    return between(edge(offsets[0]!, -1), edge(offsets.at(-1)!, 1) + 1);
+    return offsetsBetween(edge(offsets[0]!, -1), edge(offsets.at(-1)!, 1) + 1);
   }
 
   /** The characters among `offsets` that a reading shows. */
@@ -190,9 +191,4 @@ export class MergedText {
   #isChangedBy(side: number, offset: number): boolean {
     return this.shows(side, offset) !== this.shows(BASE, offset);
   }
-}
-
-/** The offsets from `start` up to `end`, which is left out. */
-export function between(start: number, end: number): number[] {
-  return Array.from({ length: end - start }, (_, at) => start + at);
 }

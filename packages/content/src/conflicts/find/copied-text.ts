@@ -4,6 +4,7 @@
  */
 import { isLetter } from "../../diff/align-text.ts";
 import type { SharedType } from "../../model/items.ts";
+import { splitRuns } from "../../model/sequences.ts";
 import { unitsOf } from "../../model/units.ts";
 import type { Unit } from "../../model/units.ts";
 
@@ -104,12 +105,7 @@ export class CopiedText {
 
 /** Cuts at each character that is no letter and has stayed. */
 function wordsOf(block: readonly OldCharacter[]): OldCharacter[][] {
-  const words: OldCharacter[][] = [[]];
-  for (const character of block) {
-    if (isKept(character) && !isLetter(character.text)) words.push([]);
-    else words.at(-1)!.push(character);
-  }
-  return words;
+  return splitRuns(block, (character) => isKept(character) && !isLetter(character.text));
 }
 
 /** The latest comes first. */

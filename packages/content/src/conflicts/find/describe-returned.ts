@@ -1,6 +1,6 @@
 /** Lists deleted text that has come back as a word with one side, which is the word as its user left it. */
 import type { SharedType } from "../../model/items.ts";
-import { between } from "../../words/stretches.ts";
+import { offsetsBetween } from "../../model/sequences.ts";
 import { splitWords } from "../../words/split-words.ts";
 import type { Span } from "../../words/split-words.ts";
 import type { Id } from "../model/finding.ts";
@@ -17,7 +17,7 @@ export function describeReturned(places: WordPlaces, returned: readonly Returned
     const line = places.lines.of(type);
     const users = new Map(own.map(({ unit, user }) => [line.visibleOffsetOf(unit.id)!, user]));
     return spansAround(line.text, new Set(users.keys())).map(({ start, end }): StoredJoin => {
-      const offsets = between(start, end);
+      const offsets = offsetsBetween(start, end);
       const left = runsOf(
         line,
         offsets.filter((offset) => !users.has(offset)),
@@ -47,7 +47,7 @@ export function describeReturned(places: WordPlaces, returned: readonly Returned
 /** Adjacent offsets, with the rest of the words that they are in. */
 function spansAround(text: string, offsets: ReadonlySet<number>): Span[] {
   const inWords = splitWords(text)
-    .map(({ start, end }) => between(start, end))
+    .map(({ start, end }) => offsetsBetween(start, end))
     .filter((word) => word.some((offset) => offsets.has(offset)));
   const spans: { start: number; end: number }[] = [];
   for (const offset of [...new Set([...offsets, ...inWords.flat()])].sort((left, right) => left - right)) {

@@ -2,7 +2,7 @@
 import { jsonValue } from "@yarrow/replica/content";
 import * as Y from "yjs";
 import type { IdSet } from "../../model/id-sets.ts";
-import { findItem, itemsOf, offsetId, parentOf, typeIn } from "../../model/items.ts";
+import { findItem, indexOf, itemsOf, offsetId, parentOf, typeIn } from "../../model/items.ts";
 import type { SharedType } from "../../model/items.ts";
 import { NO_ATTRS, canonicalJson } from "../../model/nodes.ts";
 import type { HiddenContent } from "./assemble.ts";
@@ -120,10 +120,4 @@ export function elementsNamed(holder: unknown, name: string, known: ElementsById
 /** The id fields of an element, or else its alias, whether or not that is unique. */
 export function elementName(element: unknown): string {
   return aliasOf(element) ?? identityOf(element);
-}
-
-export function indexOf(item: Y.Item): number {
-  let index = 0;
-  for (let { left } = item; left !== null; { left } = left) if (left.countable && !left.deleted) index += left.length;
-  return index;
 }

@@ -4,7 +4,7 @@ import { recordUpdate } from "../../merge/derived-edit.ts";
 import { findItem, offsetId } from "../../model/items.ts";
 import type { SharedType } from "../../model/items.ts";
 import { canonicalJson } from "../../model/nodes.ts";
-import { between } from "../../words/stretches.ts";
+import { offsetsBetween } from "../../model/sequences.ts";
 import { splitWords } from "../../words/split-words.ts";
 import { unusedClient } from "../model/finding.ts";
 import { leaf } from "../model/trees.ts";
@@ -31,7 +31,7 @@ export function editOf({ join, place, side }: WordChoice): WordEdit {
   if (join.seam !== undefined) return { removed: [], at: start + join.seam, runs: [{ text: " ", formats: {} }] };
   // A side includes what its author has added inside it, which must not appear twice.
   const own = side.runs.flatMap(({ id, text }) =>
-    between(0, text.length).flatMap((offset) => line.visibleOffsetOf(offsetId(Y.createID(...id), offset)) ?? []),
+    offsetsBetween(0, text.length).flatMap((offset) => line.visibleOffsetOf(offsetId(Y.createID(...id), offset)) ?? []),
   );
   const isRemoved = new Set([...place.offsets, ...own]);
   const removed = [...isRemoved].sort((left, right) => left - right);

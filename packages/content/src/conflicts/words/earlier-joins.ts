@@ -3,7 +3,7 @@ import * as Y from "yjs";
 import { difference, intersection, rangesOf, union } from "../../model/id-sets.ts";
 import type { IdSet } from "../../model/id-sets.ts";
 import { findItem } from "../../model/items.ts";
-import { between } from "../../words/stretches.ts";
+import { offsetsBetween } from "../../model/sequences.ts";
 import { mergedIds, sideIds } from "./join-findings.ts";
 import type { JoinFinding } from "./join-findings.ts";
 import type { SideRun, StoredSide } from "./stored-join.ts";
@@ -53,7 +53,7 @@ export class EarlierJoins {
     const ids = sideIds({ ...side, runs });
     const inside = runs
       .flatMap(({ id: [client, clock], text }) =>
-        between(clock, clock + text.length).flatMap((at) => this.#byStart.get(`${client},${at}`) ?? []),
+        offsetsBetween(clock, clock + text.length).flatMap((at) => this.#byStart.get(`${client},${at}`) ?? []),
       )
       .filter(({ join, place }) => {
         const merged = mergedIds(join);

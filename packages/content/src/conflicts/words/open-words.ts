@@ -5,7 +5,7 @@ import { CONFLICT_VALUE_CHARACTERS_MAX } from "../../limits.ts";
 import { idSetOf, union } from "../../model/id-sets.ts";
 import type { IdSet } from "../../model/id-sets.ts";
 import { findItem, offsetId } from "../../model/items.ts";
-import { between } from "../../words/stretches.ts";
+import { offsetsBetween } from "../../model/sequences.ts";
 import { idsOf } from "../model/finding.ts";
 import type { Finding } from "../model/finding.ts";
 import { placeOf, settledCharacters } from "../model/rivals.ts";
@@ -116,7 +116,7 @@ function conflictsOf({ findings, sides }: Sides, place: WordPlace): WordConflict
   const shown = mergedIds(join);
   const doubts = [...Map.groupBy(findings, (one) => one.place.id).values()].flatMap(commonDoubtsOf);
   const isDeleted = ({ id, text }: SideRun): boolean =>
-    between(0, text.length)
+    offsetsBetween(0, text.length)
       .map((offset) => offsetId(Y.createID(...id), offset))
       .some((one) => !Y.isDeleted(shown, one) && findItem(place.line.type.doc!, one)?.deleted !== false);
   return [...Map.groupBy(sides, (side) => keyOf(sideIds(side)))].map(([key, copies]) => {

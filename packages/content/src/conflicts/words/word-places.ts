@@ -6,7 +6,7 @@
  */
 import * as Y from "yjs";
 import { offsetId } from "../../model/items.ts";
-import { between } from "../../words/stretches.ts";
+import { offsetsBetween } from "../../model/sequences.ts";
 import { splitWords } from "../../words/split-words.ts";
 import { Lines } from "./line.ts";
 import type { Line } from "./line.ts";
@@ -71,7 +71,7 @@ export class WordPlaces {
     let { at } = join;
     const stored = offsetsOf(join);
     const ids = join.parts.flatMap(([id, , length]) =>
-      between(0, length).map((offset) => offsetId(Y.createID(...id), offset)),
+      offsetsBetween(0, length).map((offset) => offsetId(Y.createID(...id), offset)),
     );
     for (const [index, id] of ids.entries()) {
       const found = this.lines.find(id);
@@ -122,7 +122,7 @@ function unlessExtended({ clue }: StoredJoin, place: WordPlace): WordPlace | und
 }
 
 function offsetsOf({ parts }: StoredJoin): number[] {
-  return parts.flatMap(([, offset, length]) => between(offset, offset + length));
+  return parts.flatMap(([, offset, length]) => offsetsBetween(offset, offset + length));
 }
 
 function startsOf(wanted: string, text: string): number[] {

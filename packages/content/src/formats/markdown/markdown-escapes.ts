@@ -5,7 +5,7 @@
  * 1. An escape is left out only if the text is parsed as the same content without it, and an import loses nothing.
  * 2. HTML and anything that resembles a link stay escaped, because other parsers accept URLs that ours reads as text.
  */
-import { YarrowError } from "@yarrow/protocol";
+import { unlessInvalid } from "@yarrow/protocol";
 import { describeChildren, hasMark, joinText } from "../views.ts";
 import type { View, Views } from "../views.ts";
 import { Differences } from "./markdown-differences.ts";
@@ -73,13 +73,10 @@ function describeParsed(markdown: string, isOneLine: boolean, views: Views): str
   const differences = new Differences(false, "file");
   // A cell has the same syntax as a heading, once the table has removed the escapes of its pipes.
   const source = isOneLine ? `# ${markdown} #` : markdown;
-  try {
+  return unlessInvalid(() => {
     const parsed = parseMarkdown(source, { hasBlockImages: false, hasFlatLists: false }, differences);
     const [block, ...more] = views.markdown(parsed).children;
     if (block?.role !== (isOneLine ? "heading" : "paragraph") || more.length > 0) return undefined;
     return differences.warnings.length === 0 ? describeChildren(block.children) : undefined;
-  } catch (error) {
-    if (error instanceof YarrowError) return undefined;
-    throw error;
-  }
+  });
 }

@@ -2,7 +2,7 @@
  * Describes what a state has changed that a move to another space had not seen. The application forwards that state in
  * its author's name, so it has an author only if one known user has made every insertion and every removal.
  */
-import { difference, idSetOf, intersection, union } from "@yarrow/content";
+import { difference, idSetOf, indexOf, intersection, union } from "@yarrow/content";
 import type { IdSet } from "@yarrow/content/conflicts";
 import { MERGED_LIMITS, contributionOf, deletionsAfterMove, loadDoc, readSeen } from "@yarrow/replica";
 import { scanUpdate, wasMoved, wasSeen, withoutContainers } from "@yarrow/replica";
@@ -122,12 +122,6 @@ function placeOf(item: Y.Item): Removal {
   let type = parentOf(item);
   for (; type._item !== null; type = parentOf(type._item)) path.push(type._item.parentSub ?? indexOf(type._item));
   return { root: Y.findRootTypeKey(type), path: path.reverse() };
-}
-
-function indexOf(item: Y.Item): number {
-  let index = 0;
-  for (let { left } = item; left !== null; left = left.left) if (left.countable && !left.deleted) index += left.length;
-  return index;
 }
 
 function parentOf(item: Y.Item): Y.AbstractType<unknown> {
