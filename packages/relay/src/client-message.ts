@@ -6,7 +6,7 @@
  * bytes after a valid message. Clients in other languages encode an empty update or state vector as zero bytes, which
  * is accepted. Only a frame that starts with a malformed sync message is rejected, because it may have held an edit.
  */
-import { YarrowError } from "@yarrow/protocol";
+import { YarrowError, unlessInvalid } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { messageYjsSyncStep1, messageYjsSyncStep2, messageYjsUpdate } from "y-protocols/sync";
 import { FrameReader, invalidFrame } from "./frame-reader.ts";
@@ -127,10 +127,5 @@ function readPresence(
   knows: KnowsState,
   isEcho?: IsEcho,
 ): readonly DecodedState[] {
-  try {
-    return decodePresence(reader.varBytes(), config, knows, isEcho);
-  } catch (error) {
-    if (!(error instanceof YarrowError)) throw error;
-    return [];
-  }
+  return unlessInvalid(() => decodePresence(reader.varBytes(), config, knows, isEcho)) ?? [];
 }

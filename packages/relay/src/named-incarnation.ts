@@ -1,5 +1,5 @@
 /** The message in which Yarrow's client names the incarnation of its content; see `wire/codes.ts` there. */
-import { YarrowError } from "@yarrow/protocol";
+import { unlessInvalid } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
 import { FrameReader } from "./frame-reader.ts";
 
@@ -9,11 +9,8 @@ export const MESSAGE_INCARNATION = 116;
 export function namedIncarnation(frame: Uint8Array): Incarnation | undefined {
   if (frame[0] !== MESSAGE_INCARNATION) return undefined;
   const reader = new FrameReader(frame.subarray(1));
-  try {
+  return unlessInvalid(() => {
     const incarnation = reader.varUint();
     return reader.remaining === 0 ? incarnation : undefined;
-  } catch (error) {
-    if (error instanceof YarrowError) return undefined;
-    throw error;
-  }
+  });
 }

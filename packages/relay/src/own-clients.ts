@@ -6,7 +6,7 @@
  * has not seen live what another page wrote, so conflicts and rules must treat that content like any other that the tab
  * passes on.
  */
-import { YarrowError } from "@yarrow/protocol";
+import { unlessInvalid } from "@yarrow/protocol";
 import { FrameReader } from "./frame-reader.ts";
 
 /** Followed by a state vector; see `wire/codes.ts` of the client. */
@@ -19,16 +19,13 @@ export function declaredClients(frame: Uint8Array): number[] | undefined {
   if (frame[0] !== MESSAGE_OWN_CLIENTS || frame.length === 1) return undefined;
   const reader = new FrameReader(frame.subarray(1));
   const clients: number[] = [];
-  try {
+  return unlessInvalid(() => {
     const count = Math.min(reader.varUint(), OWN_CLIENTS_MAX);
     while (clients.length < count) {
       clients.push(reader.varUint());
       // The clock does not matter, because the replica knows which insertions are new.
       reader.varUint();
     }
-  } catch (error) {
-    if (error instanceof YarrowError) return undefined;
-    throw error;
-  }
-  return clients;
+    return clients;
+  });
 }

@@ -53,9 +53,7 @@ export async function searchObjects(reader: ArchiveReader, search: Search, signa
 
 /** It lists them instead of reading the bases, because an interrupted base leaves pieces too. */
 async function listPieces(storage: ObjectStore, signal: AbortSignal | undefined): Promise<Piece[]> {
-  const pieces: Piece[] = [];
-  for await (const piece of storage.list("piece/", undefined, signal)) pieces.push({ ...piece, firstKey: "" });
-  return pieces;
+  return Array.fromAsync(storage.list("piece/", undefined, signal), (piece) => ({ ...piece, firstKey: "" }));
 }
 
 /** Throws ObjectGoneError only after the other objects are done, so that a long search keeps its progress. */

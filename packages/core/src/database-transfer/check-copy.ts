@@ -10,6 +10,7 @@ import Database from "better-sqlite3";
 import type { ClusterId } from "@yarrow/protocol";
 import { checkRows } from "../backup/thread.ts";
 import type { Report } from "../backup/index.ts";
+import { syncFile } from "../base/files/private-file.ts";
 import {
   PROJECTION_FILE,
   PROJECTION_SCHEMA,
@@ -146,14 +147,5 @@ function withDatabase<T>(file: string, use: (database: Database.Database) => T):
     return use(database);
   } finally {
     database.close();
-  }
-}
-
-function syncFile(file: string): void {
-  const descriptor = fs.openSync(file, "r+");
-  try {
-    fs.fsyncSync(descriptor);
-  } finally {
-    fs.closeSync(descriptor);
   }
 }

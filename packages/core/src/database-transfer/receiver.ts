@@ -63,13 +63,9 @@ export async function receiveDatabases(options: ReceiverOptions, hooks: Receiver
     if (options.metered) throw new Error("this peer's links are metered");
     if (options.join !== undefined) throw new Error("this peer has yet to join with its invitation");
     createDataFolder(folder);
-    const lock = lockFolders([folder]);
-    try {
-      // Another process may have used the folder before this one got the lock.
-      if (isEmpty(folder)) await transfer(options, hooks).finally(() => clearStaging(folder));
-    } finally {
-      lock.release();
-    }
+    using _lock = lockFolders([folder]);
+    // Another process may have used the folder before this one got the lock.
+    if (isEmpty(folder)) await transfer(options, hooks).finally(() => clearStaging(folder));
   } catch (error) {
     log({ level: "warn", message: FELL_BACK, fields: { reason: messageOf(error) } });
   }

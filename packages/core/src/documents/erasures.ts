@@ -6,7 +6,7 @@
  */
 import { ERASURE_STEP, isAlive, lastErasure, YarrowError } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
-import { checkName, StoreFullError } from "@yarrow/replica";
+import { checkName, unlessFull } from "@yarrow/replica";
 import type { DocumentRow, Fact } from "@yarrow/replica";
 import { ChildController } from "../base/concurrency/child-controller.ts";
 import { sleep } from "../base/time/background.ts";
@@ -299,14 +299,4 @@ function notYetWiped(timeoutMs: number): YarrowError {
   return new YarrowError("YARROW_TIMEOUT", message, {
     hint: "A backup or another program is reading the database. The peer continues in the background; repeat the erasure to wait for it.",
   });
-}
-
-/** Returns undefined if the disk is full. */
-function unlessFull<T>(write: () => T): T | undefined {
-  try {
-    return write();
-  } catch (error) {
-    if (error instanceof StoreFullError) return undefined;
-    throw error;
-  }
 }

@@ -347,7 +347,7 @@ async function run(exchange: Exchange, route: Route, { context, handle, countSen
       },
     );
   }
-  const handled = new Promise((resolve) => resolve(handle(context))).finally(() => confirmReply(exchange, route));
+  const handled = Promise.try(handle, context).finally(() => confirmReply(exchange, route));
   const work = handled.then(async (result) => {
     // A completed write is reported as such, even if the credential has just run out.
     if (!route.conditional && !route.isBulkWrite && !includes(route.right, "write")) await access.confirm();

@@ -1,5 +1,6 @@
 /** Turns a failed dial into a searchable error code and a description. `link-advice.ts` has the matching hints. */
 import type { IncomingMessage } from "node:http";
+import { codeOf } from "../base/errors/error-message.ts";
 
 export interface DialFailure {
   /**
@@ -100,10 +101,6 @@ export function answerFailure({ statusCode = 0, statusMessage = "", headers }: I
   const elsewhere = location === undefined ? "" : ` with a redirect to ${location}`;
   const reason = `the server responded with "${answer}" instead of accepting the link${elsewhere}`;
   return { code: `HTTP_${statusCode}`, reason: reason.slice(0, TEXT_MAX) };
-}
-
-function codeOf(error: Error): string | undefined {
-  return "code" in error && typeof error.code === "string" ? error.code : undefined;
 }
 
 function notYarrow(detail: string): DialFailure {

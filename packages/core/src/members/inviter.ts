@@ -1,6 +1,6 @@
 /** Reconnects an invited peer after a restart without `--join`. */
 import { equalBytes, normalPeerAddress } from "@yarrow/protocol";
-import { StoreFullError } from "@yarrow/replica";
+import { tryTransaction } from "@yarrow/replica";
 import type { Store } from "@yarrow/replica";
 import type { Members } from "./members.ts";
 
@@ -37,11 +37,7 @@ export function rememberInviter(members: Members, store: Store, now: number): vo
   const stored = storedAddresses(store);
   if (stored.length === 0 || stored.includes(url)) return;
   if (store.listAddresses().some(({ peerId }) => peerId === host.peerId)) return;
-  try {
-    store.transaction(() => store.writeAddress({ peerId: host.peerId, urls: [url], seenMs: now }));
-  } catch (error) {
-    if (!(error instanceof StoreFullError)) throw error;
-  }
+  tryTransaction(store, () => store.writeAddress({ peerId: host.peerId, urls: [url], seenMs: now }));
 }
 
 function storedAddresses(store: Pick<Store, "listAddresses">): string[] {

@@ -5,6 +5,7 @@ import { YarrowError } from "@yarrow/protocol";
 import { StoreFullError } from "@yarrow/replica";
 import { removeSync } from "../base/files/held-files.ts";
 import { shellQuote } from "../base/errors/shell-quote.ts";
+import { syncFile } from "../base/files/private-file.ts";
 import { UploadFolder } from "../features/files/index.ts";
 import { PROJECTION_FILE } from "../features/query/index.ts";
 import { checkRights, checkWritable, FREE_BYTES_MIN, readFreeBytes } from "../store/startup/boot-check.ts";
@@ -181,12 +182,7 @@ function writeDraft(task: Task, pages: PageFile, mayRemoveUploads: boolean): Dra
 
 /** Returns the old file's new path, if it is kept. */
 function replace({ folder, file, keep }: Task, { loss, lostKeys }: Draft, mayBeLastCopy: boolean): string | undefined {
-  const draft = fs.openSync(draftOf(file), "r+");
-  try {
-    fs.fsyncSync(draft);
-  } finally {
-    fs.closeSync(draft);
-  }
+  syncFile(draftOf(file));
   // A file from which everything was saved does not displace an earlier one.
   const retains = mayBeLastCopy && !keep && (hasLost(loss) || !fs.existsSync(retainedFileOf(file)));
   const { count, times, mayLackDocuments, ...earlier } = readRepairRecord(folder);

@@ -7,7 +7,7 @@ import type { Entry } from "../catalog/entry.ts";
 import { readStored } from "../catalog/stored-updates.ts";
 import { encodeFence } from "../document/fences/fence.ts";
 import type { DocumentRow } from "../store.ts";
-import { StoreFullError } from "../store.ts";
+import { tryTransaction } from "../store.ts";
 import { doWork } from "../work/do-work.ts";
 import type { CompactorParts } from "./compactor.ts";
 
@@ -66,12 +66,7 @@ export class BulkExpiry {
   commit(): boolean {
     const { store, emit } = this.#parts;
     if (this.#expired.length === 0) return true;
-    try {
-      store.transaction(() => this.#expired.forEach((expired) => this.#write(expired)));
-    } catch (error) {
-      if (error instanceof StoreFullError) return false;
-      throw error;
-    }
+    if (!tryTransaction(store, () => this.#expired.forEach((expired) => this.#write(expired)))) return false;
     for (const { entry, row, snapshot } of this.#expired) {
       entry.checkpointSequence = row.lastSequence;
       entry.uncheckedBytes = 0;

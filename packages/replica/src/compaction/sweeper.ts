@@ -6,7 +6,7 @@
 import { isAlive } from "@yarrow/protocol";
 import { Ranges } from "../document/encoding/ranges.ts";
 import type { ArrivalSequence } from "../store.ts";
-import { StoreFullError } from "../store.ts";
+import { unlessFull } from "../store.ts";
 import { BulkExpiry } from "./bulk-expiry.ts";
 import type { BulkExpiryParts } from "./bulk-expiry.ts";
 import type { Compactor } from "./compactor.ts";
@@ -118,16 +118,13 @@ export class Sweeper {
     this.#deadDueAt = now + Math.min(CATCH_UP_MS, config.sweepIntervalMs);
     const through = this.#settled.endOf(0) - 1;
     const isWorthRecording = through >= this.#recorded + ROWS_PER_SWEEP;
-    try {
-      const dead = store.transaction(() => {
+    const dead = unlessFull(() =>
+      store.transaction(() => {
         if (isWorthRecording) store.writeSweptThrough(through);
         return store.sweepDead(cutoffMs, config.sweepDocumentsMax);
-      });
-      if (isWorthRecording) this.#recorded = through;
-      return dead;
-    } catch (error) {
-      if (error instanceof StoreFullError) return 0;
-      throw error;
-    }
+      }),
+    );
+    if (dead !== undefined && isWorthRecording) this.#recorded = through;
+    return dead ?? 0;
   }
 }

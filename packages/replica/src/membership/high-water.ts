@@ -13,7 +13,7 @@ import type { PeerId, ProcessId } from "@yarrow/protocol";
 import type { Effect } from "../effect.ts";
 import type { Link } from "../links/link.ts";
 import type { ArrivalSequence, HighWaterRow, Store } from "../store.ts";
-import { HIGH_WATER_MAX, StoreFullError } from "../store.ts";
+import { HIGH_WATER_MAX, tryTransaction } from "../store.ts";
 
 /**
  * Changed marks are written in one batch, after at most this delay. Losing them in a crash can understate or miss an
@@ -138,12 +138,8 @@ export class HighWater {
       sequence,
       seenMs,
     }));
-    try {
-      store.transaction(() => store.writeHighWater(rows));
-    } catch (error) {
-      // If the disk is full, the marks are kept in memory only.
-      if (!(error instanceof StoreFullError)) throw error;
-    }
+    // If the disk is full, the marks are kept in memory only.
+    tryTransaction(store, () => store.writeHighWater(rows));
   }
 
   nextDeadline(): number {

@@ -3,7 +3,7 @@
  * across restarts.
  */
 import type { Phase, Store } from "../store.ts";
-import { StoreFullError } from "../store.ts";
+import { tryTransaction } from "../store.ts";
 
 /**
  * Retry interval for saving the end of a phase on a full disk. A restart before then repeats the phase, which is safe.
@@ -50,14 +50,10 @@ export class FolderPhase {
 
   #write(now: number): void {
     this.#writeAt = Number.POSITIVE_INFINITY;
-    try {
-      this.#store.transaction(() => {
-        this.#store.writePhase(undefined);
-        this.#store.writeGaveUp(this.#hasGivenUp);
-      });
-    } catch (error) {
-      if (!(error instanceof StoreFullError)) throw error;
-      this.#writeAt = now + WRITE_AGAIN_MS;
-    }
+    const isWritten = tryTransaction(this.#store, () => {
+      this.#store.writePhase(undefined);
+      this.#store.writeGaveUp(this.#hasGivenUp);
+    });
+    if (!isWritten) this.#writeAt = now + WRITE_AGAIN_MS;
   }
 }

@@ -27,7 +27,7 @@ import type { FingerprintKey } from "../document/lattice/fingerprint.ts";
 import { addPackedContribution, digestDocument, fromBytes } from "../document/lattice/fingerprint.ts";
 import { decodeFence, fenceDigest } from "../document/fences/fence.ts";
 import type { BranchCache, BucketRow, Store } from "../store.ts";
-import { StoreFullError } from "../store.ts";
+import { tryTransaction } from "../store.ts";
 import { BRANCH_DEPTH, packBranches, pathsAt, unpackBranches } from "./branches.ts";
 import { ITEM_BYTES, findItem, itemCount, keyAt, putItems, unpackItems } from "./bucket.ts";
 import type { Sum, Totals } from "./tree-node.ts";
@@ -101,12 +101,8 @@ export class SetTree {
       this.#damaged.delete(path);
       const row = this.#store.readBucket(path);
       if (row === undefined || row.items !== undefined) continue;
-      try {
-        this.#store.transaction(() => this.#store.writeBucket({ path, items: this.#itemsFromDocuments(path) }));
-      } catch (error) {
-        // On a full disk the leaf is rebuilt on every read, and saved with its next change.
-        if (!(error instanceof StoreFullError)) throw error;
-      }
+      // On a full disk the leaf is rebuilt on every read, and saved with its next change.
+      tryTransaction(this.#store, () => this.#store.writeBucket({ path, items: this.#itemsFromDocuments(path) }));
     }
   }
 

@@ -7,7 +7,7 @@
  * 2. A document is staged, committed, delivered and published like one that an edit has created, and has the same token.
  * 3. The answer waits for no copies. The caller asks for those with `await-states`.
  */
-import { YarrowError } from "@yarrow/protocol";
+import { unlessInvalid } from "@yarrow/protocol";
 import type { ClusterId, ProcessId } from "@yarrow/protocol";
 import type { Catalog } from "../catalog/catalog.ts";
 import type { Entry } from "../catalog/entry.ts";
@@ -97,15 +97,12 @@ export class Creator {
 
   /** An update that passes is within the size limit of a document too. */
   #validate({ name, update }: NewDocument): Content | undefined {
-    try {
+    return unlessInvalid(() => {
       checkName(name);
       const scanned = this.#parts.catalog.scan(update, "local");
       const contribution = absorbedUnchanged(scanned);
       return contribution && { scanned, contribution };
-    } catch (error) {
-      if (error instanceof YarrowError) return undefined;
-      throw error;
-    }
+    });
   }
 
   #stage(entry: Entry, { name, update, principal }: NewDocument, { scanned, contribution }: Content): Staged {

@@ -9,7 +9,7 @@ import type { Catalog } from "../catalog/catalog.ts";
 import type { ReplicaConfig } from "../config.ts";
 import type { SetTree } from "../set-tree/set-tree.ts";
 import type { ScrubMark, Store } from "../store.ts";
-import { StoreFullError } from "../store.ts";
+import { tryTransaction } from "../store.ts";
 import { checkPage } from "../quarantine/local-check.ts";
 import type { PastCheck, PastWalk } from "./past-check.ts";
 import type { RecordCheck } from "../quarantine/record-check.ts";
@@ -92,10 +92,6 @@ export class Scrubber {
 
   #save(mark: ScrubMark): void {
     const { store } = this.#parts;
-    try {
-      store.transaction(() => store.writeScrubMark(mark));
-    } catch (error) {
-      if (!(error instanceof StoreFullError)) throw error;
-    }
+    tryTransaction(store, () => store.writeScrubMark(mark));
   }
 }

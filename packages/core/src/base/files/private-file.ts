@@ -143,6 +143,15 @@ const NO_SYNC_OF_FOLDERS = new Set(["EINVAL", "EBADF", "ENOTSUP", "EISDIR", "EAC
 /** Windows documents no way to sync a folder. */
 const CAN_SYNC_FOLDERS = process.platform !== "win32";
 
+export function syncFile(file: string): void {
+  const descriptor = fs.openSync(file, "r+");
+  try {
+    fs.fsyncSync(descriptor);
+  } finally {
+    fs.closeSync(descriptor);
+  }
+}
+
 /** Syncs a folder's created, renamed and removed entries to disk, if its file system supports that. */
 export function syncFolder(folder: string): void {
   if (!CAN_SYNC_FOLDERS) return;

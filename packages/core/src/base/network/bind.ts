@@ -8,7 +8,7 @@ import type { Server as HttpServer } from "node:http";
 import { createServer, isIP } from "node:net";
 import type { AddressInfo, Server } from "node:net";
 import { YarrowError } from "@yarrow/protocol";
-import { messageOf } from "../errors/error-message.ts";
+import { codeOf, messageOf } from "../errors/error-message.ts";
 import { RUNTIME } from "../runtime.ts";
 import { formatHostPort } from "./host-port.ts";
 import type { HostPort } from "./host-port.ts";
@@ -117,8 +117,4 @@ function listen(server: Server, port: number, host: string): Promise<void> {
 
 async function stopAll(servers: readonly Server[]): Promise<void> {
   await Promise.all(servers.map((server) => new Promise<void>((resolve) => server.close(() => resolve()))));
-}
-
-function codeOf(error: unknown): string | undefined {
-  return error instanceof Error && "code" in error && typeof error.code === "string" ? error.code : undefined;
 }

@@ -89,7 +89,7 @@ export class HookCalls {
     const queueTimer = setTimeout(() => abort.abort(new Error(NOT_ASKED)), LOAD_TIMEOUT_MS);
     let wasAsked = false;
     let refusal: string | undefined;
-    const memory = new LoadMemory(signal);
+    using memory = new LoadMemory(signal);
     try {
       if ((await prepare?.()) === false) return;
       // The slot also covers the conversion, so that no further content is asked for while this load waits for memory.
@@ -119,7 +119,6 @@ export class HookCalls {
       throw error;
     } finally {
       clearTimeout(queueTimer);
-      memory.release();
     }
     if (refusal !== undefined) throw new YarrowError("YARROW_LOAD_REFUSED", refusal);
   }
@@ -147,7 +146,7 @@ export class HookCalls {
   /** The application's Yjs state of a document, if it has one. It takes no slot, because `ask` may be holding the last. */
   async peek(name: string, aborted: AbortSignal): Promise<Uint8Array | undefined> {
     using ended = new ChildController(aborted);
-    const memory = new LoadMemory(ended.signal);
+    using memory = new LoadMemory(ended.signal);
     try {
       const answer = await this.#call({ name, reload: true }, ended);
       if (formatOf(answer) !== "update") return undefined;
@@ -157,8 +156,6 @@ export class HookCalls {
       // An application may fail for a row that is gone.
       aborted.throwIfAborted();
       return undefined;
-    } finally {
-      memory.release();
     }
   }
 

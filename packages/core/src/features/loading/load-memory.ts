@@ -50,7 +50,7 @@ export class LoadMemory {
     this.#upload.complete();
   }
 
-  release(): void {
+  [Symbol.dispose](): void {
     this.#upload.release();
   }
 }

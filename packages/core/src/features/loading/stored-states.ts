@@ -3,7 +3,7 @@
  * again. An entry describes only those bytes. Each use compares it with the document as it is then.
  */
 import { hash } from "node:crypto";
-import { YarrowError } from "@yarrow/protocol";
+import { unlessInvalid } from "@yarrow/protocol";
 import { absorbedByEmpty, scanUpdate } from "@yarrow/replica";
 import type { Contribution } from "@yarrow/replica";
 import type { Cache } from "../../base/caches/cache.ts";
@@ -38,11 +38,8 @@ function statesIn(caches: SpaceCaches): Cache<string, StoredState> {
 
 /** Undefined if a load would not take the update as it is, because it has a gap or exceeds a limit. */
 function scanWhole(update: Uint8Array): Contribution | undefined {
-  try {
+  return unlessInvalid(() => {
     const { contribution, isWhole } = absorbedByEmpty(scanUpdate(update));
     return isWhole ? contribution : undefined;
-  } catch (error) {
-    if (error instanceof YarrowError) return undefined;
-    throw error;
-  }
+  });
 }

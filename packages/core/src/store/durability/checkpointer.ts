@@ -15,7 +15,7 @@
  * 4. Everywhere else the connection uses `synchronous = NORMAL`, so SQLite syncs any other checkpoint or restart.
  */
 import Database from "better-sqlite3";
-import { StoreFullError } from "@yarrow/replica";
+import { unlessFull } from "@yarrow/replica";
 import type { Connection } from "../connections/connection.ts";
 import { SyncedFile } from "./sync-file.ts";
 
@@ -132,13 +132,5 @@ export class Checkpointer {
   #unpin(): void {
     this.#pin?.close();
     this.#pin = undefined;
-  }
-}
-
-function unlessFull(write: () => void): void {
-  try {
-    write();
-  } catch (error) {
-    if (!(error instanceof StoreFullError)) throw error;
   }
 }

@@ -3,7 +3,7 @@
  * `replica/src/searches/README.md`. They are kept in `meta`, so they roll back with the log.
  */
 import type { SearchMarks } from "@yarrow/protocol";
-import { StoreFullError } from "@yarrow/replica";
+import { tryTransaction } from "@yarrow/replica";
 import type { Connection } from "../connections/connection.ts";
 import { LogMark } from "./log-mark.ts";
 
@@ -42,10 +42,6 @@ export class SearchMarksRow {
   save(): void {
     if (this.#moved === undefined) return;
     this.write();
-    try {
-      this.#connection.transaction(() => undefined);
-    } catch (error) {
-      if (!(error instanceof StoreFullError)) throw error;
-    }
+    tryTransaction(this.#connection, () => undefined);
   }
 }

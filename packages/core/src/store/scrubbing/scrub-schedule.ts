@@ -5,7 +5,7 @@
  */
 import fs from "node:fs";
 import { promisify } from "node:util";
-import { StoreFullError } from "@yarrow/replica";
+import { tryTransaction } from "@yarrow/replica";
 import type { Connection } from "../connections/connection.ts";
 import { FreeSpaceScrubber, pagesOfLog } from "./free-space-scrub.ts";
 import type { FreePages, PageNumber } from "./free-space-scrub.ts";
@@ -126,12 +126,7 @@ export class ScrubSchedule {
 
   #recordDone(): boolean {
     if (this.#from !== undefined) return false;
-    try {
-      this.#connection.transaction(() => this.markDone());
-    } catch (error) {
-      if (error instanceof StoreFullError) return false;
-      throw error;
-    }
+    if (!tryTransaction(this.#connection, () => this.markDone())) return false;
     this.#isDue = false;
     this.isErasing = false;
     return true;
