@@ -49,11 +49,7 @@ export class MergeRecords {
     if (peerId === undefined) return;
     this.#equalAt.delete(peerId);
     this.#equalAt.set(peerId, now);
-    if (this.#equalAt.size <= PEERS_MAX) return;
-    for (const oldest of this.#equalAt.keys()) {
-      this.#equalAt.delete(oldest);
-      return;
-    }
+    if (this.#equalAt.size > PEERS_MAX) this.#equalAt.delete(this.#equalAt.keys().next().value!);
   }
 
   /** The time since this process last found itself equal to a peer, on any link. */

@@ -210,11 +210,7 @@ export class Gossip {
     // As in `by-origin.ts`, the order of use is maintained only once the table is half full.
     if (2 * this.#routes.size > this.#routesMax) this.#routes.delete(origin);
     this.#routes.set(origin, link);
-    if (this.#routes.size <= this.#routesMax) return;
-    for (const oldest of this.#routes.keys()) {
-      this.#routes.delete(oldest);
-      return;
-    }
+    if (this.#routes.size > this.#routesMax) this.#routes.delete(this.#routes.keys().next().value!);
   }
 }
 
