@@ -153,11 +153,11 @@ export class PeerArchive {
 
   async #erase(name: string, signal: AbortSignal): Promise<number | undefined> {
     using deadline = new ChildController(signal, AbortSignal.timeout(ERASING_MS));
-    let told: ((name: string, objects: number) => void) | undefined;
-    const erased = new Promise<number>((resolve) => {
-      told = (erasedName, objects) => erasedName === name && resolve(objects);
-      this.#erasing.add(told);
-    });
+    const { promise: erased, resolve } = Promise.withResolvers<number>();
+    const told = (erasedName: string, objects: number): void => {
+      if (erasedName === name) resolve(objects);
+    };
+    this.#erasing.add(told);
     this.#tenancy?.send({ kind: "erase", name });
     try {
       const objects = await unlessAborted(erased, deadline.signal);
@@ -166,7 +166,7 @@ export class PeerArchive {
       signal.throwIfAborted();
       return undefined;
     } finally {
-      if (told !== undefined) this.#erasing.delete(told);
+      this.#erasing.delete(told);
     }
   }
 

@@ -131,10 +131,14 @@ function sealHash(text: Buffer, seal: Buffer): Buffer {
 }
 
 function readExactly(descriptor: number, start: number, length: number): Buffer {
-  const bytes = Buffer.alloc(length);
+  return readInto(Buffer.alloc(length), descriptor, start);
+}
+
+/** Fills `bytes` from a position in the file, and returns the filled part, which is shorter only at the file's end. */
+export function readInto(bytes: Buffer, descriptor: number, start: number): Buffer {
   let at = 0;
-  while (at < length) {
-    const read = fs.readSync(descriptor, bytes, at, length - at, start + at);
+  while (at < bytes.length) {
+    const read = fs.readSync(descriptor, bytes, at, bytes.length - at, start + at);
     if (read === 0) break;
     at += read;
   }

@@ -1,8 +1,7 @@
 /** Computes and checks the SHA-256 hashes of a database file, part by part. */
 import crypto from "node:crypto";
-import fs from "node:fs";
 import type { BackupManifest } from "../api/backup.ts";
-import { damagedBackup, PART_BYTES } from "./manifest.ts";
+import { PART_BYTES, damagedBackup, readInto } from "./manifest.ts";
 import type { Report } from "./progress.ts";
 
 type DatabaseParts = BackupManifest["database"];
@@ -63,13 +62,7 @@ function forEachPart(
   for (let start = 0; start < bytes; start += partBytes) {
     report.at(start / pageBytes, bytes / pageBytes);
     const length = Math.min(partBytes, bytes - start);
-    let filled = 0;
-    while (filled < length) {
-      const read = fs.readSync(descriptor, buffer, filled, length - filled, start + filled);
-      if (read === 0) break;
-      filled += read;
-    }
-    visit(buffer.subarray(0, filled));
+    visit(readInto(buffer.subarray(0, length), descriptor, start));
   }
   report.at(bytes / pageBytes, bytes / pageBytes);
 }

@@ -12,6 +12,7 @@ import { equalBytes, NONCE_BYTES, YarrowError } from "@yarrow/protocol";
 import type { Role } from "@yarrow/protocol";
 import type { Credentials } from "@yarrow/replica";
 import { messageOf } from "../base/errors/error-message.ts";
+import { invalidConfig } from "../base/errors/invalid-config.ts";
 import { EncryptedPeers } from "./encrypted-peers.ts";
 import { Members } from "./members.ts";
 import { formatKey, isSignedBy, KEY_START, parseKey, publicBytes, signBytes } from "./public-key.ts";
@@ -143,7 +144,8 @@ export class TrustedKeys {
   reload(): void {
     const text = readText(this.file);
     // A file is empty while it is being rewritten, or after a write to a full disk. Accepting that would end all links.
-    if (text.trim() === "") throw invalid(`${this.file} is empty; to trust no keys at all, put a comment in the file`);
+    if (text.trim() === "")
+      throw invalidConfig(`${this.file} is empty; to trust no keys at all, put a comment in the file`);
     this.#roles = parseTrust(text, this.file);
   }
 }
@@ -157,7 +159,7 @@ export function parseTrust(text: string, file: string): ReadonlyMap<string, Role
   for (const [index, line] of text.split("\n").entries()) {
     const [role = "", word = ""] = wordsOf(line);
     if (role === "" || role.startsWith("#")) continue;
-    const fail = (problem: string): YarrowError => invalid(`${file}:${index + 1}: ${problem}`);
+    const fail = (problem: string): YarrowError => invalidConfig(`${file}:${index + 1}: ${problem}`);
     if (parseKey(role) !== undefined) {
       throw fail(`the key has no role before it; write \`writer ${role}\` or \`follower ${role}\``);
     }
@@ -170,7 +172,7 @@ export function parseTrust(text: string, file: string): ReadonlyMap<string, Role
     const key = formatKey(bytes);
     if (roles.has(key) && roles.get(key) !== role) throw fail("this key is listed twice, with different roles");
     roles.set(key, role);
-    if (roles.size > TRUSTED_KEYS_MAX) throw invalid(`${file}: more than ${TRUSTED_KEYS_MAX} keys`);
+    if (roles.size > TRUSTED_KEYS_MAX) throw invalidConfig(`${file}: more than ${TRUSTED_KEYS_MAX} keys`);
   }
   return roles;
 }
@@ -206,10 +208,6 @@ function readText(file: string): string {
   try {
     return decodeCommentedText(fs.readFileSync(file), { name: file });
   } catch (error) {
-    throw invalid(`cannot read the list of trusted keys: ${messageOf(error)}`);
+    throw invalidConfig(`cannot read the list of trusted keys: ${messageOf(error)}`);
   }
-}
-
-function invalid(message: string): YarrowError {
-  return new YarrowError("YARROW_CONFIG_INVALID", message);
 }

@@ -18,6 +18,7 @@ import type { Socket } from "node:net";
 import path from "node:path";
 import { SIGNATURE_BYTES } from "@yarrow/protocol";
 import { openFile } from "../base/files/open-file.ts";
+import { readOrEmpty } from "../base/files/read-or-empty.ts";
 import { keyOfOwnFolder, recordOwnFolder } from "./own-folders.ts";
 import { isLoopback } from "../base/network/host-port.ts";
 import { KEY_FILE } from "./credentials.ts";
@@ -137,10 +138,6 @@ function statementOf(writer: Side, from: string, to: string): Buffer {
 let bootId: string | undefined;
 
 function machineCode(statement: Buffer): Buffer {
-  try {
-    bootId ??= fs.readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
-  } catch {
-    bootId = "";
-  }
+  bootId ??= readOrEmpty("/proc/sys/kernel/random/boot_id").trim();
   return bootId === "" ? Buffer.alloc(0) : createHmac("sha256", bootId).update(statement).digest();
 }

@@ -5,10 +5,10 @@
  * Damage that only this check finds is in no user's way yet. It therefore stops only a space, which its host restarts
  * and so repairs. Any other peer reports it and keeps serving.
  */
-import fs from "node:fs";
 import path from "node:path";
 import { StoreCorruptError } from "@yarrow/replica";
 import { backupSlots, runInBackupThread } from "../backup/index.ts";
+import { readOrEmpty } from "../base/files/read-or-empty.ts";
 import type { Delays } from "../base/time/delays.ts";
 import { messageOf } from "../base/errors/error-message.ts";
 import { replaceFile } from "../base/files/private-file.ts";
@@ -117,12 +117,8 @@ export class FileWatch {
 
   /** Undefined if the file is missing or unreadable. */
   #read(): Progress | undefined {
-    try {
-      const text = fs.readFileSync(path.join(this.#parts.store.folder, PROGRESS_FILE), "utf8");
-      const found = /^(\d{1,15}) (\d{1,3})\n$/.exec(text);
-      return found === null ? undefined : { endedMs: Number(found[1]), nextPart: Number(found[2]) };
-    } catch {
-      return undefined;
-    }
+    const text = readOrEmpty(path.join(this.#parts.store.folder, PROGRESS_FILE));
+    const found = /^(\d{1,15}) (\d{1,3})\n$/.exec(text);
+    return found === null ? undefined : { endedMs: Number(found[1]), nextPart: Number(found[2]) };
   }
 }

@@ -2,7 +2,7 @@
  * Resolves an `s3://BUCKET/PREFIX` URL to an endpoint and region, using the environment and the AWS profile as other S3
  * tools do.
  */
-import { YarrowError } from "@yarrow/protocol";
+import { invalidConfig } from "../../base/errors/invalid-config.ts";
 import { isKey } from "./keys.ts";
 import { clean } from "./shared-config.ts";
 import type { Environment } from "./shared-config.ts";
@@ -31,7 +31,7 @@ export function readS3Address(url: string, environment: Environment, settings: R
   const given = URL.parse(url);
   // The part before an @ may be a secret, so the error does not repeat the URL.
   if (given === null || given.username !== "" || given.password !== "" || url.includes("@")) {
-    throw invalid(
+    throw invalidConfig(
       "the archive URL is invalid",
       "Use s3://BUCKET/PREFIX, and put credentials in the environment or an AWS profile.",
     );
@@ -40,15 +40,18 @@ export function readS3Address(url: string, environment: Environment, settings: R
   const prefix = given.pathname.replaceAll(/^\/+|\/+$/g, "");
   const unknown = [...given.searchParams.keys()].find((name) => !IN_QUERY.has(name));
   if (!BUCKET.test(bucket))
-    throw invalid(`s3://${bucket} does not have a valid bucket name`, "Use s3://BUCKET/PREFIX.");
+    throw invalidConfig(`s3://${bucket} does not have a valid bucket name`, "Use s3://BUCKET/PREFIX.");
   if ((prefix !== "" && !isKey(prefix)) || given.hash !== "") {
-    throw invalid(
+    throw invalidConfig(
       `s3://${bucket}/${prefix} has an invalid prefix`,
       "Use only letters, digits and the characters - _ . /",
     );
   }
   if (unknown !== undefined) {
-    throw invalid(`unknown parameter ${unknown} in the S3 URL`, `Valid parameters are ${[...IN_QUERY].join(", ")}.`);
+    throw invalidConfig(
+      `unknown parameter ${unknown} in the S3 URL`,
+      `Valid parameters are ${[...IN_QUERY].join(", ")}.`,
+    );
   }
   const inQuery = (name: string): string | undefined => clean(given.searchParams.get(name) ?? undefined);
   const endpoint = readEndpoint(
@@ -65,9 +68,10 @@ export function readS3Address(url: string, environment: Environment, settings: R
     settings.get("region") ??
     "us-east-1";
   const style = inQuery("addressing_style") ?? settings.get("s3.addressing_style") ?? "auto";
-  if (!REGION.test(region)) throw invalid(`invalid S3 region ${region}`, "Correct AWS_REGION or the profile's region.");
+  if (!REGION.test(region))
+    throw invalidConfig(`invalid S3 region ${region}`, "Correct AWS_REGION or the profile's region.");
   if (!STYLES.includes(style))
-    throw invalid(`invalid addressing_style ${style}`, `Valid styles are ${STYLES.join(", ")}.`);
+    throw invalidConfig(`invalid addressing_style ${style}`, `Valid styles are ${STYLES.join(", ")}.`);
   return {
     url: `s3://${bucket}${prefix === "" ? "" : `/${prefix}`}`,
     bucket,
@@ -92,12 +96,8 @@ function readEndpoint(text: string | undefined): URL | undefined {
   const url = URL.parse(text);
   const isPlain = url?.username === "" && url.password === "" && url.search === "" && url.hash === "";
   if (url !== null && isPlain && /^https?:$/.test(url.protocol)) return url;
-  throw invalid(
+  throw invalidConfig(
     "the S3 endpoint is not a valid URL",
     "Set AWS_ENDPOINT_URL_S3 to an http:// or https:// URL without credentials.",
   );
-}
-
-function invalid(message: string, hint: string): YarrowError {
-  return new YarrowError("YARROW_CONFIG_INVALID", message, { hint });
 }

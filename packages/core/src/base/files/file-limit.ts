@@ -4,6 +4,7 @@
  */
 import fs from "node:fs";
 import { devNull } from "node:os";
+import { readOrEmpty } from "./read-or-empty.ts";
 
 /**
  * File descriptors reserved for the peer itself: its database, commands, a backup and query processes. Lower: commands
@@ -57,10 +58,6 @@ export class FileLimit {
  * report it.
  */
 export function readOpenFilesMax(): number {
-  try {
-    const [, limit] = /^Max open files +(\d+)/m.exec(fs.readFileSync("/proc/self/limits", "utf8")) ?? [];
-    return limit === undefined ? Infinity : Number(limit);
-  } catch {
-    return Infinity;
-  }
+  const [, limit] = /^Max open files +(\d+)/m.exec(readOrEmpty("/proc/self/limits")) ?? [];
+  return limit === undefined ? Infinity : Number(limit);
 }

@@ -1,5 +1,6 @@
 /** Looks up file ownership for "permission denied" messages. */
 import fs from "node:fs";
+import { readOrEmpty } from "./read-or-empty.ts";
 
 const READ_WRITE = fs.constants.R_OK | fs.constants.W_OK;
 
@@ -33,11 +34,7 @@ export function ownName(): string {
 }
 
 function nameOf(uid: number): string | undefined {
-  try {
-    const lines = fs.readFileSync("/etc/passwd", "utf8").split("\n");
-    return lines.map((line) => line.split(":")).find((fields) => fields[2] === String(uid))?.[0];
-  } catch {
-    // Some systems have no /etc/passwd.
-    return undefined;
-  }
+  // Some systems have no /etc/passwd.
+  const lines = readOrEmpty("/etc/passwd").split("\n");
+  return lines.map((line) => line.split(":")).find((fields) => fields[2] === String(uid))?.[0];
 }

@@ -3,9 +3,9 @@
  * hard limits. That suits caches, but exceeding a soft limit is no reason to stop a job or to refuse a write. It also
  * misses the limit of a parent group, such as a systemd slice.
  */
-import fs from "node:fs";
 import os from "node:os";
 import path from "node:path";
+import { readOrEmpty } from "../files/read-or-empty.ts";
 
 /** A machine that is sold with 2 GB reports less, because the kernel keeps a part. From this size on, it sets no limit. */
 const LARGE_MACHINE_BYTES = 1.625 * 1024 ** 3;
@@ -20,7 +20,7 @@ const FILES = [
 /** In bytes. Infinity, or a number beyond any machine's memory, if there is none. */
 export function hardMemoryLimit(): number {
   const reported = process.constrainedMemory() || Infinity;
-  const cgroups = readText("/proc/self/cgroup");
+  const cgroups = readOrEmpty("/proc/self/cgroup");
   for (const { line, mount, soft, hard } of FILES) {
     const own = line.exec(cgroups)?.[1];
     if (own === undefined) continue;
@@ -28,7 +28,7 @@ export function hardMemoryLimit(): number {
     const parts = own.split("/");
     const folders = parts.map((_, index) => path.posix.join(mount, ...parts.slice(0, index + 1)));
     const limits = (file: string): number[] =>
-      folders.map((folder) => Number(readText(`${folder}/${file}`)) || Infinity);
+      folders.map((folder) => Number(readOrEmpty(`${folder}/${file}`)) || Infinity);
     return Math.min(...limits(hard), limits(soft).includes(reported) ? Infinity : reported);
   }
   return reported;
@@ -43,13 +43,5 @@ export function lowestMemoryLimit(): number {
 
 /** The memory of another process that it shares with no other, or 0 if the system does not tell. */
 export function privateBytesOf(pid: number): number {
-  return 1024 * Number(/^RssAnon:\s*(\d+) kB$/m.exec(readText(`/proc/${pid}/status`))?.[1] ?? 0);
-}
-
-function readText(file: string): string {
-  try {
-    return fs.readFileSync(file, "utf8");
-  } catch {
-    return "";
-  }
+  return 1024 * Number(/^RssAnon:\s*(\d+) kB$/m.exec(readOrEmpty(`/proc/${pid}/status`))?.[1] ?? 0);
 }

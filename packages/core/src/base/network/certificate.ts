@@ -9,8 +9,9 @@ import { Socket } from "node:net";
 import path from "node:path";
 import tls from "node:tls";
 import type { SecureContext, SecureContextOptions } from "node:tls";
-import { YarrowError } from "@yarrow/protocol";
+import type { YarrowError } from "@yarrow/protocol";
 import { messageOf } from "../errors/error-message.ts";
+import { invalidConfig } from "../errors/invalid-config.ts";
 import { decodeCommentedText, decodeLeniently } from "../text/lenient-decoding.ts";
 
 export interface CertificateFiles {
@@ -87,7 +88,7 @@ export class Certificate {
     if (leaf === undefined) {
       const hint =
         "Use the key that the certificate was issued for. A running peer keeps the old pair until both match.";
-      throw invalid(`the key in ${keyFile} does not match the certificate in ${certFile}`, hint);
+      throw invalidConfig(`the key in ${keyFile} does not match the certificate in ${certFile}`, hint);
     }
     const options = {
       cert: [leaf, ...chain.filter((certificate) => certificate !== leaf)].map(String).join(""),
@@ -97,7 +98,7 @@ export class Certificate {
       tls.createSecureContext(options);
     } catch (error) {
       const hint = "Create a new certificate with an ECDSA P-256 key or an RSA key of at least 2048 bits.";
-      throw invalid(`cannot use the certificate in ${certFile}: ${messageOf(error)}`, hint);
+      throw invalidConfig(`cannot use the certificate in ${certFile}: ${messageOf(error)}`, hint);
     }
     return { options, leaf };
   }
@@ -111,14 +112,14 @@ export function readCertificates(file: string): readonly X509Certificate[] {
 function certificatesIn(saved: SavedFile): readonly X509Certificate[] {
   const { file, bytes, blocks } = saved;
   const certificates = blocks.filter(({ label }) => /^(?:TRUSTED |X509 )?CERTIFICATE$/.test(label));
-  if (blocks.length > 0 && certificates.length === 0) throw invalid(`there is no certificate in ${file}`);
+  if (blocks.length > 0 && certificates.length === 0) throw invalidConfig(`there is no certificate in ${file}`);
   try {
     return blocks.length === 0 ? [new X509Certificate(bytes)] : certificates.map(({ pem }) => new X509Certificate(pem));
   } catch (error) {
     const hint = isPkcs12(saved)
       ? "This is a PKCS #12 file, which includes its key. Pass it as --tls-cert and omit --tls-key."
       : FORMAT_HINT;
-    throw invalid(`${file} is not a certificate: ${messageOf(error)}`, hint);
+    throw invalidConfig(`${file} is not a certificate: ${messageOf(error)}`, hint);
   }
 }
 
@@ -134,19 +135,19 @@ function loadPkcs12({ file, bytes }: SavedFile, passphrase: string | undefined):
   } catch (error) {
     if (/mac verify failure/i.test(messageOf(error))) throw passphraseError(file, passphrase);
     const hint = "Convert it to PEM with `openssl pkcs12 -legacy -in FILE -out both.pem`.";
-    throw invalid(`cannot use the PKCS #12 file ${file}: ${messageOf(error)}`, hint);
+    throw invalidConfig(`cannot use the PKCS #12 file ${file}: ${messageOf(error)}`, hint);
   }
   // Node exposes the certificate of a context only through a socket. This one is never connected.
   const socket = new tls.TLSSocket(new Socket(), { secureContext });
   const leaf = socket.getX509Certificate();
   socket.destroy();
-  if (leaf === undefined) throw invalid(`there is no certificate in ${file}`);
+  if (leaf === undefined) throw invalidConfig(`there is no certificate in ${file}`);
   return { options, leaf };
 }
 
 function keyIn({ file, bytes, blocks }: SavedFile, passphrase: string | undefined): KeyObject {
   const pem = blocks.find(({ label }) => label.endsWith("PRIVATE KEY"))?.pem;
-  if (blocks.length > 0 && pem === undefined) throw invalid(`there is no private key in ${file}`);
+  if (blocks.length > 0 && pem === undefined) throw invalidConfig(`there is no private key in ${file}`);
   const forms =
     pem === undefined
       ? (["pkcs8", "pkcs1", "sec1"] as const).map((type) => ({ key: bytes, format: "der", type }) as const)
@@ -159,7 +160,7 @@ function keyIn({ file, bytes, blocks }: SavedFile, passphrase: string | undefine
   const isEncrypted = pem?.includes("ENCRYPTED") ?? isEncryptedDer(bytes);
   // OpenSSL's message is omitted, because it could quote the key.
   if (isEncrypted) throw passphraseError(file, passphrase);
-  throw invalid(`there is no readable private key in ${file}`, FORMAT_HINT);
+  throw invalidConfig(`there is no readable private key in ${file}`, FORMAT_HINT);
 }
 
 /** The error for a wrong passphrase cannot tell, because one in 256 decrypts to valid padding and then fails to parse. */
@@ -173,17 +174,18 @@ function isEncryptedDer(key: Buffer): boolean {
 }
 
 function passphraseError(file: string, passphrase: string | undefined): YarrowError {
-  if (passphrase === undefined) return invalid(`the key in ${file} is protected by a passphrase`, PASSPHRASE_HINT);
+  if (passphrase === undefined)
+    return invalidConfig(`the key in ${file} is protected by a passphrase`, PASSPHRASE_HINT);
   const oddity = passphrase === "" ? "is empty" : passphrase === passphrase.trim() ? "" : "starts or ends with a space";
   const message = `the passphrase ${oddity === "" ? "" : `${oddity} and `}does not unlock the key in ${file}`;
-  return invalid(message, "Check the first line of the passphrase file.");
+  return invalidConfig(message, "Check the first line of the passphrase file.");
 }
 
 /** The first line without its line ending, as with `openssl -passin file:`. */
 function readPassphrase(file: string): string {
   const name = `the passphrase in ${file}`;
-  const [passphrase = ""] = decodeCommentedText(readFile(file).bytes, { name, toError: invalid }).split("\n", 1);
-  if (passphrase.includes("\uFFFD")) throw invalid(`${name} is not valid UTF-8; save it as UTF-8`);
+  const [passphrase = ""] = decodeCommentedText(readFile(file).bytes, { name, toError: invalidConfig }).split("\n", 1);
+  if (passphrase.includes("\uFFFD")) throw invalidConfig(`${name} is not valid UTF-8; save it as UTF-8`);
   return passphrase;
 }
 
@@ -192,7 +194,7 @@ function readFile(file: string): SavedFile {
   try {
     bytes = fs.readFileSync(file);
   } catch (error) {
-    throw invalid(`cannot read ${file}: ${messageOf(error)}`);
+    throw invalidConfig(`cannot read ${file}: ${messageOf(error)}`);
   }
   const blocks = [...decodeLeniently(bytes).matchAll(PEM)].map(([pem, label = ""]) => ({
     label,
@@ -207,8 +209,4 @@ function rewrap(pem: string): string {
   const base64 = body.replaceAll(/\\[nr]|\s/g, "");
   // A legacy encrypted key has header lines before its base64 text and is left unchanged.
   return /^[A-Za-z0-9+/]+=*$/.test(base64) ? [begin, ...(base64.match(/.{1,64}/g) ?? []), end, ""].join("\n") : pem;
-}
-
-function invalid(message: string, hint?: string): YarrowError {
-  return new YarrowError("YARROW_CONFIG_INVALID", message, hint === undefined ? {} : { hint });
 }

@@ -3,7 +3,7 @@
  * message contains the secret or the URL, whose path and credentials may be secret too.
  */
 import { createHmac, randomBytes } from "node:crypto";
-import { YarrowError } from "@yarrow/protocol";
+import { invalidConfig } from "../errors/invalid-config.ts";
 import type { Authorities } from "./trusted-authorities.ts";
 
 export interface SignedEndpoint {
@@ -31,8 +31,9 @@ const SECRET_HINT =
 export function checkEndpoint(owner: string, url: string | URL, secret: string): SignedEndpoint {
   const parsed = URL.canParse(String(url)) ? new URL(url) : undefined;
   if (parsed?.protocol !== "http:" && parsed?.protocol !== "https:")
-    throw invalid(`the ${owner} URL must be a valid URL that begins with http:// or https://`);
-  if (typeof secret !== "string" || secret.trim() === "") throw invalid(`the ${owner} needs a secret`, SECRET_HINT);
+    throw invalidConfig(`the ${owner} URL must be a valid URL that begins with http:// or https://`);
+  if (typeof secret !== "string" || secret.trim() === "")
+    throw invalidConfig(`the ${owner} needs a secret`, SECRET_HINT);
   return { url: parsed, keys: secret.trim().split(/\s+/).map(readKey) };
 }
 
@@ -105,11 +106,7 @@ function readKey(text: string): Uint8Array {
   const encoded = text.replace(/^whsec_/, "");
   const key = Buffer.from(encoded, "base64");
   if (!/^[A-Za-z0-9+/]+={0,2}$/.test(encoded) || encoded.length % 4 !== 0)
-    throw invalid("the webhook secret must be whsec_ followed by base64, without quotes", SECRET_HINT);
+    throw invalidConfig("the webhook secret must be whsec_ followed by base64, without quotes", SECRET_HINT);
   if (key.length >= KEY_BYTES_MIN) return key;
-  throw invalid(`the webhook secret has ${key.length} bytes and needs at least ${KEY_BYTES_MIN}`, SECRET_HINT);
-}
-
-function invalid(message: string, hint?: string): YarrowError {
-  return new YarrowError("YARROW_CONFIG_INVALID", message, hint === undefined ? {} : { hint });
+  throw invalidConfig(`the webhook secret has ${key.length} bytes and needs at least ${KEY_BYTES_MIN}`, SECRET_HINT);
 }

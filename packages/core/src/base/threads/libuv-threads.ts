@@ -4,6 +4,7 @@
  * program set it.
  */
 import fs from "node:fs";
+import { readOrEmpty } from "../files/read-or-empty.ts";
 
 const DEFAULT_THREADS = 4;
 const THREADS_MAX = 1_024;
@@ -23,7 +24,7 @@ function verifiedSize(): number {
   const named = countNamedThreads();
   if (named >= wanted) return wanted;
   // The count is only an upper bound, because a thread that an addon starts from the pool inherits the name.
-  const atStart = /(?:^|\0)UV_THREADPOOL_SIZE=([^\0]*)/.exec(readText("/proc/self/environ"))?.[1];
+  const atStart = /(?:^|\0)UV_THREADPOOL_SIZE=([^\0]*)/.exec(readOrEmpty("/proc/self/environ"))?.[1];
   return Math.min(sizeFor(atStart), named > 0 ? named : wanted);
 }
 
@@ -37,17 +38,9 @@ function sizeFor(variable: string | undefined): number {
 /** Zero without `/proc`, and with an older libuv, which does not name its threads. */
 function countNamedThreads(): number {
   try {
-    const names = fs.readdirSync("/proc/self/task").map((id) => readText(`/proc/self/task/${id}/comm`));
+    const names = fs.readdirSync("/proc/self/task").map((id) => readOrEmpty(`/proc/self/task/${id}/comm`));
     return names.filter((name) => name === "libuv-worker\n").length;
   } catch {
     return 0;
-  }
-}
-
-function readText(file: string): string {
-  try {
-    return fs.readFileSync(file, "utf8");
-  } catch {
-    return "";
   }
 }

@@ -1,7 +1,7 @@
 /** Validates the options of `peer.consume` and of the webhook. No message contains the secret or the URL. */
 import { inspect } from "node:util";
-import { YarrowError } from "@yarrow/protocol";
 import type { ConsumeOptions, WebhookOptions } from "../../api/consumers.ts";
+import { invalidConfig } from "../../base/errors/invalid-config.ts";
 import { checkEndpoint } from "../../base/network/signed-request.ts";
 import type { SignedEndpoint } from "../../base/network/signed-request.ts";
 import { CONSUMER_RESERVATIONS_MAX } from "./consumer-limits.ts";
@@ -25,8 +25,9 @@ export const STORE_SETTINGS: ConsumeSettings = checkSettings("", { existing: tru
 /** Errors: YARROW_CONFIG_INVALID. */
 export function checkConsume(group: string, handler: unknown, options: ConsumeOptions): ConsumeSettings {
   checkGroup("the consumer group", group);
-  if (group.toLowerCase() === WEBHOOK_GROUP) throw invalid(`the group name "${group}" is reserved; choose another`);
-  if (typeof handler !== "function") throw invalid(`the handler must be a function, not ${inspect(handler)}`);
+  if (group.toLowerCase() === WEBHOOK_GROUP)
+    throw invalidConfig(`the group name "${group}" is reserved; choose another`);
+  if (typeof handler !== "function") throw invalidConfig(`the handler must be a function, not ${inspect(handler)}`);
   checkKeys("consume", options, OPTIONS);
   return checkSettings("", options, 60_000);
 }
@@ -42,27 +43,28 @@ export function checkWebhook(options: WebhookOptions): WebhookSettings {
 
 function checkKeys(owner: string, options: object, known: readonly string[]): void {
   const listed = `the options are ${known.join(", ")}`;
-  if (typeof options !== "object" || options === null) throw invalid(`${owner} needs an object; ${listed}`);
+  if (typeof options !== "object" || options === null) throw invalidConfig(`${owner} needs an object; ${listed}`);
   const unknown = Object.keys(options).find((name) => !known.includes(name));
-  if (unknown !== undefined) throw invalid(`${unknown} is not an option of ${owner}; ${listed}`);
+  if (unknown !== undefined) throw invalidConfig(`${unknown} is not an option of ${owner}; ${listed}`);
 }
 
 /** A group's name becomes part of a file name. */
 function checkGroup(what: string, group: string): void {
   if (typeof group === "string" && /^[\w.-]{1,64}$/.test(group)) return;
-  throw invalid(`${what} must be 1 to 64 letters, digits, dots, hyphens or underscores, not ${inspect(group)}`);
+  throw invalidConfig(`${what} must be 1 to 64 letters, digits, dots, hyphens or underscores, not ${inspect(group)}`);
 }
 
 function checkSettings(path: string, options: ConsumeOptions, defaultTimeoutMs: number): ConsumeSettings {
   const { prefix = "", existing = false, debounceMs = 1_000, concurrency = 8, timeoutMs = defaultTimeoutMs } = options;
   const { maxWaitMs = Math.max(10_000, debounceMs) } = options;
   if (typeof prefix !== "string" || !prefix.isWellFormed()) {
-    throw invalid(`${path}prefix must be a well-formed string, not ${inspect(prefix)}`);
+    throw invalidConfig(`${path}prefix must be a well-formed string, not ${inspect(prefix)}`);
   }
-  if (typeof existing !== "boolean") throw invalid(`${path}existing must be true or false, not ${inspect(existing)}`);
+  if (typeof existing !== "boolean")
+    throw invalidConfig(`${path}existing must be true or false, not ${inspect(existing)}`);
   const checkRange = (name: string, value: number, least: number, most: number): number => {
     if (Number.isInteger(value) && value >= least && value <= most) return value;
-    throw invalid(`${path}${name} must be a whole number from ${least} to ${most}, not ${inspect(value)}`);
+    throw invalidConfig(`${path}${name} must be a whole number from ${least} to ${most}, not ${inspect(value)}`);
   };
   return {
     prefix,
@@ -72,8 +74,4 @@ function checkSettings(path: string, options: ConsumeOptions, defaultTimeoutMs: 
     concurrency: checkRange("concurrency", concurrency, 1, CONSUMER_RESERVATIONS_MAX),
     timeoutMs: checkRange("timeoutMs", timeoutMs, 1, DAY_MS),
   };
-}
-
-function invalid(message: string): YarrowError {
-  return new YarrowError("YARROW_CONFIG_INVALID", message);
 }

@@ -1,16 +1,15 @@
 /** The timeout of one query, against which some of its waits for the projection do not count. */
 import { YarrowError } from "@yarrow/protocol";
 import type { QueryOptions } from "../../api/query.ts";
+import { ChildController } from "../../base/concurrency/child-controller.ts";
 import { performance } from "../../base/time/performance.ts";
 import { within } from "./check-search.ts";
 import { QUERY_TIMEOUT_MAX_MS, QUERY_TIMEOUT_MS } from "./query-limits.ts";
 
 export class QueryTimeout {
   readonly ms: number;
-  readonly #ended = new AbortController();
+  readonly #ended: ChildController;
   readonly #timer: NodeJS.Timeout;
-  readonly #given: AbortSignal | undefined;
-  readonly #onAbort = (): void => this.#ended.abort(this.#given?.reason);
   readonly #extendsUntilMs: number;
   /** Whether the current wait does not count. */
   #isExcused: (() => boolean) | undefined;
@@ -19,10 +18,9 @@ export class QueryTimeout {
   constructor({ timeoutMs, signal }: QueryOptions) {
     this.ms = within(timeoutMs ?? QUERY_TIMEOUT_MS, 1, QUERY_TIMEOUT_MAX_MS, "timeoutMs");
     signal?.throwIfAborted();
-    this.#given = signal;
+    this.#ended = new ChildController(signal);
     this.#extendsUntilMs = timeoutMs === undefined ? performance.now() + QUERY_TIMEOUT_MAX_MS : 0;
     this.#timer = setTimeout(() => this.#expire(), this.ms);
-    signal?.addEventListener("abort", this.#onAbort, { once: true });
   }
 
   /** Aborts at the timeout, or with the caller's signal. */
@@ -48,7 +46,7 @@ export class QueryTimeout {
 
   clear(): void {
     clearTimeout(this.#timer);
-    this.#given?.removeEventListener("abort", this.#onAbort);
+    this.#ended.release();
   }
 
   #expire(): void {

@@ -3,10 +3,11 @@
  * so records replicate like edits, and concurrent ones never conflict. A record is a JSON string in a Y.Array.
  */
 import { inspect } from "node:util";
-import { NAME_BYTES_MAX, PRINCIPAL_BYTES_MAX, YarrowError } from "@yarrow/protocol";
+import { NAME_BYTES_MAX, PRINCIPAL_BYTES_MAX } from "@yarrow/protocol";
 import * as Y from "yjs";
 import type { RevokeOptions } from "../../api/revoke.ts";
 import type { Revocation } from "../../auth/revocation-list.ts";
+import { invalidConfig } from "../../base/errors/invalid-config.ts";
 
 export const RECORDS_ROOT = "records";
 
@@ -37,18 +38,18 @@ export function withoutSuperseded(records: readonly Revocation[]): Revocation[] 
 /** Validates a request strictly, because a misspelled field would revoke everything. Errors: YARROW_CONFIG_INVALID. */
 export function checkRevocation(options: RevokeOptions, nowMs: number): Revocation {
   if (typeof options !== "object" || options === null)
-    throw invalid(`revoke needs an object such as { user: "ann" }, not ${inspect(options)}`);
+    throw invalidConfig(`revoke needs an object such as { user: "ann" }, not ${inspect(options)}`);
   const unknown = Object.keys(options).find((field) => !FIELDS.includes(field));
-  if (unknown !== undefined) throw invalid(`${unknown} is not an option of revoke; use ${FIELDS.join(", ")}`);
+  if (unknown !== undefined) throw invalidConfig(`${unknown} is not an option of revoke; use ${FIELDS.join(", ")}`);
   const { user, name, prefix, before: given = nowMs } = options;
   checkText("user", user, PRINCIPAL_BYTES_MAX);
   checkText("name", name, NAME_BYTES_MAX);
   checkText("prefix", prefix, NAME_BYTES_MAX);
-  if (name !== undefined && prefix !== undefined) throw invalid("give either name or prefix, not both");
+  if (name !== undefined && prefix !== undefined) throw invalidConfig("give either name or prefix, not both");
   const before = given instanceof Date ? given.getTime() : given;
-  if (!Number.isFinite(before)) throw invalid(`before must be a time in ms since 1970, not ${inspect(given)}`);
-  if (before >= 1e9 && before < 1e11) throw invalid("before must be in ms since 1970, but looks like seconds");
-  if (before > nowMs + AHEAD_MS_MAX) throw invalid("before must be at most a minute ahead of the peer's clock");
+  if (!Number.isFinite(before)) throw invalidConfig(`before must be a time in ms since 1970, not ${inspect(given)}`);
+  if (before >= 1e9 && before < 1e11) throw invalidConfig("before must be in ms since 1970, but looks like seconds");
+  if (before > nowMs + AHEAD_MS_MAX) throw invalidConfig("before must be at most a minute ahead of the peer's clock");
   return { user, name, prefix, before };
 }
 
@@ -77,9 +78,5 @@ function parseRecord(text: unknown): Revocation | [] {
 function checkText(field: string, given: unknown, bytesMax: number): void {
   if (given === undefined) return;
   if (typeof given === "string" && given !== "" && given.isWellFormed() && Buffer.byteLength(given) <= bytesMax) return;
-  throw invalid(`${field} must be a string of 1 to ${bytesMax} bytes, or left out to match everything`);
-}
-
-function invalid(message: string): YarrowError {
-  return new YarrowError("YARROW_CONFIG_INVALID", message);
+  throw invalidConfig(`${field} must be a string of 1 to ${bytesMax} bytes, or left out to match everything`);
 }

@@ -6,10 +6,10 @@
  * The copy also names the peer's last start. If the database has a later one, that start has written no copy,
  * and this one may be outdated.
  */
-import fs from "node:fs";
 import path from "node:path";
 import { removeSync } from "../../base/files/held-files.ts";
 import { replaceFile } from "../../base/files/private-file.ts";
+import { readOrEmpty } from "../../base/files/read-or-empty.ts";
 import { textSeed } from "./checksum.ts";
 import type { Connection } from "../connections/connection.ts";
 
@@ -85,11 +85,6 @@ function rmQuietly(file: string): void {
 }
 
 function readSound(folder: string): string | undefined {
-  try {
-    const [, checksum, json = ""] =
-      /^(\d+) (.+)$/.exec(fs.readFileSync(path.join(folder, META_COPY_FILE), "utf8")) ?? [];
-    return textSeed(json) === Number(checksum) ? json : undefined;
-  } catch {
-    return undefined;
-  }
+  const [, checksum, json = ""] = /^(\d+) (.+)$/.exec(readOrEmpty(path.join(folder, META_COPY_FILE))) ?? [];
+  return textSeed(json) === Number(checksum) ? json : undefined;
 }
