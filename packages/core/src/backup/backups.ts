@@ -17,7 +17,7 @@ import { ScheduledBackups } from "./schedule.ts";
 import type { WriteBackup } from "./write-backup.ts";
 import type { Erasures } from "../documents/erasures.ts";
 
-interface BackupsParts extends Pick<Kernel, "replica" | "store" | "log" | "problems"> {
+interface BackupsParts extends Pick<Kernel, "replica" | "store" | "log" | "problems" | "closing"> {
   readonly schedule: BackupSchedule | undefined;
   /** Called after each backup, once checkpoints are allowed again. */
   readonly ended: () => void;
@@ -35,7 +35,6 @@ export class Backups {
   #takenAt = 0;
   /** The file that the last unscheduled backup was meant for. A doubtful backup is beside it, or beside its set. */
   #requested: string | undefined;
-  readonly #closing = new AbortController();
   /** Resolves when all requested backups have ended. Never rejects. */
   #current: Promise<unknown> = Promise.resolve();
   /** Progress listeners of the backups that are waiting for the current one. */
@@ -90,7 +89,7 @@ export class Backups {
 
   /** See `Peer.backup`. `order` is stored in the manifest. */
   async write(file: string, options: BackupOptions & Pick<BackupManifest, "order"> = {}): Promise<BackupManifest> {
-    this.#closing.signal.throwIfAborted();
+    this.#parts.closing.throwIfAborted();
     const { maxBytesPerSecond = BACKUP_BYTES_PER_SECOND, force = false, order } = options;
     if (!(maxBytesPerSecond > 0)) {
       throw new YarrowError("YARROW_CONFIG_INVALID", `maxBytesPerSecond must be above 0, not ${maxBytesPerSecond}`);
@@ -98,7 +97,7 @@ export class Backups {
     options.signal?.throwIfAborted();
     const before = this.#current;
     const job = { file: path.resolve(file), force, bytesPerSecond: maxBytesPerSecond, order };
-    const cancelled = new ChildController(this.#closing.signal, options.signal);
+    const cancelled = new ChildController(this.#parts.closing, options.signal);
     const { signal } = cancelled;
     const begin = async (): Promise<BackupManifest> => {
       // A restored standby would otherwise search its last edits for conflicts again.
@@ -132,10 +131,9 @@ export class Backups {
     this.#takenAt = performance.now() - (Date.now() - last.takenMs);
   }
 
-  /** Cancels all backups, and resolves when nothing uses the folder any more. */
-  async close(reason: Error): Promise<void> {
+  /** Resolves when nothing uses the folder any more. The kernel's `closing` has cancelled all backups. */
+  async close(): Promise<void> {
     this.#scheduled?.stop();
-    this.#closing.abort(reason);
     await this.#current;
   }
 
@@ -157,7 +155,7 @@ export class Backups {
       if (held) store.holdCheckpoints(false);
       held = false;
     };
-    using cancelled = new ChildController(signal, this.#closing.signal);
+    using cancelled = new ChildController(signal, this.#parts.closing);
     try {
       const manifest = await runBackup(
         { kind: "write", folder, filling, ...job },

@@ -6,14 +6,13 @@
  * 2. Meanwhile it reports its own disk as full, even if small writes fit. So two peers never rely on each other for longer
  *    than a report takes, and when all disks are full, all serve reads.
  */
-import type { Fact, Replica } from "@yarrow/replica";
-import type { Problems } from "../base/monitoring/problems.ts";
+import type { Fact } from "@yarrow/replica";
 import { performance } from "../base/time/performance.ts";
 import { onInterval } from "../base/time/shared-timer.ts";
+import type { Kernel } from "../documents/kernel.ts";
 import { formatKey } from "../members/credentials.ts";
 import type { SessionSockets } from "../sessions/session-sockets.ts";
 import type { DiskSpace } from "../store/disk-space/disk-space.ts";
-import type { SqliteStore } from "../store/sqlite-store.ts";
 import type { CheckedOptions } from "./options.ts";
 
 /** Clients and anonymous health checks see this text. */
@@ -25,15 +24,11 @@ const FAILURE_MIN_MS = 10_000;
 /** Anti-entropy repeats a failed commit sooner than this, so a difference that outlasts it has another cause. */
 const FAILURE_MAX_MS = 45_000;
 
-export interface FailoverParts {
-  readonly store: Pick<SqliteStore, "full" | "syncs">;
-  readonly replica: Pick<Replica, "status" | "sites">;
-  readonly clock: () => number;
+export interface FailoverParts extends Pick<Kernel, "store" | "replica" | "clock" | "problems"> {
   readonly options: Pick<CheckedOptions, "log" | "failoverTo">;
   readonly credentials: { readonly publicKey: Uint8Array };
   readonly sessions: Pick<SessionSockets, "sendElsewhere">;
   readonly diskSpace: DiskSpace;
-  readonly problems: Problems;
 }
 
 export class FullDiskFailover {

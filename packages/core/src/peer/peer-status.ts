@@ -77,7 +77,7 @@ function describe(running: PeerContext, status: ReplicaStatus): PeerStatus {
     duplicateIdentity: status.duplicateIdentity,
     merged: status.merged,
     rolledBack: status.rolledBack,
-    repairs: services.features.damage.repairs.count,
+    repairs: services.features.repairs.count,
     backup: services.features.backups.status,
     archive: parts.archive?.status,
     consumers: services.features.consumers.status,

@@ -84,7 +84,7 @@ export class RunningPeer implements PeerContext {
     await features.files.loadUploads();
     await this.frontend.openToOperators();
     features.backups.start();
-    features.damage.fileCheck.start();
+    features.fileCheck.start();
     features.archive?.start(problems);
     features.queries.start();
     features.revocations.start();
@@ -246,10 +246,10 @@ export class RunningPeer implements PeerContext {
       pool.close(),
       features.consumers.close(),
       closingWork,
-      features.backups.close(reason),
+      features.backups.close(),
       // The next start removes any files that are left.
       features.transfers.stop("it is stopping").catch(() => undefined),
-      features.damage.fileCheck.close(),
+      features.fileCheck.close(),
       features.archive?.close(),
       features.queries.close(reason),
       this.frontend.close().then(() => this.#clearHandOvers()),

@@ -12,7 +12,7 @@ import { readOrEmpty } from "../base/files/read-or-empty.ts";
 import type { Delays } from "../base/time/delays.ts";
 import { messageOf } from "../base/errors/error-message.ts";
 import { replaceFile } from "../base/files/private-file.ts";
-import type { Kernel } from "../documents/kernel.ts";
+import type { Kernel, Uses } from "../documents/kernel.ts";
 import { mayRepairItself, requestRepair } from "../store/damage/damage-mark.ts";
 import type { FileCheckJob, FileCheckResult } from "./file-check.ts";
 
@@ -23,7 +23,7 @@ const CHECK_INTERVAL_MS = 30 * DAY_MS;
 /** A part that has waited this many pauses for an idle one runs anyway. Higher: a busy peer is checked more slowly. */
 const BUSY_PAUSES_MAX = 60;
 
-export interface FileWatchParts extends Pick<Kernel, "store" | "problems" | "log" | "fail"> {
+interface FileWatchParts extends Pick<Kernel, "store" | "problems" | "log" | "fail"> {
   readonly options: { readonly delays: Delays };
   /** Only a space has a path. */
   readonly hosting?: { readonly path: string } | undefined;
@@ -43,9 +43,9 @@ export class FileWatch {
   #timer: NodeJS.Timeout | undefined;
   #running: Promise<void> | undefined;
 
-  constructor(parts: FileWatchParts) {
-    this.#parts = parts;
-    this.#pauseMs = parts.options.delays.fileCheckPauseMs;
+  constructor(kernel: Kernel, uses: Uses<FileWatchParts>) {
+    this.#parts = { ...kernel, ...uses };
+    this.#pauseMs = uses.options.delays.fileCheckPauseMs;
   }
 
   start(): void {

@@ -6,6 +6,7 @@ import fs from "node:fs";
 import { documentKey, StoreCorruptError } from "@yarrow/replica";
 import type { Fact, ReplicaStatus } from "@yarrow/replica";
 import { messageOf } from "../base/errors/error-message.ts";
+import type { Erasures } from "../documents/erasures.ts";
 import type { Kernel } from "../documents/kernel.ts";
 import { mayRepairItself, onDamage, recordNeighbour } from "../store/damage/damage-mark.ts";
 import { findRetained, removeRetained } from "../store/damage/old-files.ts";
@@ -20,7 +21,7 @@ const REVIEW_MS = 60 * 60_000;
 /** While its links stay the same, a peer that has only followers looks this often for one that has been promoted. */
 const NEIGHBOUR_SEARCH_MS = 1_000;
 
-export type RepairWatchParts = Pick<Kernel, "store" | "replica" | "log" | "clock" | "problems" | "fail">;
+type RepairWatchParts = Pick<Kernel, "store" | "replica" | "log" | "clock" | "problems" | "fail">;
 
 export class RepairWatch {
   readonly #parts: RepairWatchParts;
@@ -30,8 +31,9 @@ export class RepairWatch {
   #nextSearchMs = 0;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(parts: RepairWatchParts) {
+  constructor(parts: RepairWatchParts, erasures: Erasures) {
     this.#parts = parts;
+    erasures.register({ kind: "discarded", discard: () => this.#erased() });
     this.#record = readRepairRecord(parts.store.folder);
     this.#hasNeighbour = mayRepairItself(parts.store.folder);
   }
@@ -85,9 +87,9 @@ export class RepairWatch {
     return true;
   }
 
-  /** Call it at each erasure, because the retained file cannot be scrubbed. */
-  erased(): void {
-    if (this.#removeRetained("it may contain erased content")) this.#review();
+  /** The retained file cannot be scrubbed. */
+  #erased(): void {
+    if (this.#parts.store.isErasing && this.#removeRetained("it may contain erased content")) this.#review();
   }
 
   #review(): void {

@@ -38,6 +38,8 @@ export type Verdict = "saved" | "erased" | "refused" | "later";
 
 /** Where the edits go; see `lineage/stale-edits.ts`. */
 export interface StaleEditsPort {
+  /** Whether this peer may have yet to receive the deletion, rename or erasure that precedes an incarnation. */
+  lagsBehind(name: string, incarnation: number): boolean;
   /** The state vector of what the last deletion or rename had seen, or why nothing can be handed over. */
   seen(name: string): Promise<Uint8Array | "erased" | "refused">;
   /** Whether a tab whose answer to that state vector has no insertions may still have something to save. */

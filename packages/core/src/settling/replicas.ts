@@ -1,22 +1,16 @@
 /** Finds the running replicas behind a public `Peer`, which exposes none of their parts. */
 import { YarrowError } from "@yarrow/protocol";
-import type { Replica } from "@yarrow/replica";
-import type { Scheduler } from "../base/time/scheduler.ts";
+import type { Kernel } from "../documents/kernel.ts";
 import type { Loop } from "../engine/loop.ts";
 import type { Consumers } from "../features/consumers/index.ts";
 import type { Directory } from "../spaces/directory.ts";
-import type { SqliteStore } from "../store/sqlite-store.ts";
 
-export interface RunningReplica {
+export interface RunningReplica extends Pick<Kernel, "replica" | "store" | "scheduler" | "clock"> {
   readonly options: { readonly peers: readonly string[]; readonly discovery: boolean };
   readonly addresses: readonly string[];
-  readonly replica: Replica;
-  readonly store: SqliteStore;
-  readonly scheduler: Scheduler;
   readonly loop: Loop;
   readonly consumers: Consumers;
   readonly awaitsState: () => boolean;
-  readonly clock: () => number;
 }
 
 interface Hosted {

@@ -17,9 +17,9 @@ export interface Collections extends CollectionParts, SharedPulls {
   watch(): (() => void)[];
 }
 
-type Uses = Pick<CollectionParts, "conflicts" | "staleEdits" | "users" | "end">;
+type Used = Pick<CollectionParts, "conflicts" | "staleEdits" | "users" | "end">;
 
-export function createCollections(kernel: Kernel, uses: Uses): Collections {
+export function createCollections(kernel: Kernel, uses: Used): Collections {
   const { store, problems } = kernel;
   const refillNotice = new RefillNotice(store.folder, problems);
   return {

@@ -62,7 +62,6 @@ export class StaleEdits implements StaleEditsPort {
     this.#run = parts.tasks.of("lineage");
   }
 
-  /** Whether this peer may have yet to receive the deletion, rename or erasure that precedes an incarnation. */
   lagsBehind(name: string, incarnation: Incarnation): boolean {
     const { store, replica, clock } = this.#parts;
     const ended = lastDeletion(incarnation);

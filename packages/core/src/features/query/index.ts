@@ -1,4 +1,5 @@
 /** SQL queries, search, and the projection that they read. */
+import type { PeerOptions } from "../../api/options.ts";
 import type { Erasures } from "../../documents/erasures.ts";
 import type { Kernel } from "../../documents/kernel.ts";
 import { Queries } from "./queries.ts";
@@ -17,14 +18,12 @@ export { headOf, isLong, keyReaderOf } from "./sort-key.ts";
 export type { Position } from "./sort-key.ts";
 export { markUnfilled, readVersion } from "./text-indexes.ts";
 
-interface Uses extends Pick<QueriesOptions, "peer"> {
-  readonly options: Pick<QueriesOptions, "folder" | "indexes" | "config" | "ephemeral"> & {
-    readonly query: boolean | undefined;
-  };
+interface Used extends Pick<QueriesOptions, "peer"> {
+  readonly options: Pick<QueriesOptions, "folder" | "indexes" | "config" | "ephemeral"> & Pick<PeerOptions, "query">;
   readonly erasures: Erasures;
 }
 
-export function createQueries(kernel: Kernel, { options, peer, erasures }: Uses): Queries {
+export function createQueries(kernel: Kernel, { options, peer, erasures }: Used): Queries {
   const hasArrived = (): boolean => kernel.replica.notYet() === undefined;
   const queries = new Queries({ ...options, ...kernel, enabled: options.query, hasArrived, peer });
   erasures.register({ kind: "scrubbed", scrub: () => queries.wipe() });

@@ -20,14 +20,16 @@ import { RECORDS_ASKING_MAX, RECORDS_UNCONFIRMED_MAX, RECORDS_WRITING_MAX } from
 import { operator } from "../../documents/actor.ts";
 import { WriteRefusedError } from "../../documents/evicted.ts";
 import type { Kernel } from "../../documents/kernel.ts";
+import { OPERATIONS } from "../../scopes/operations.ts";
+import type { Operation } from "../../scopes/operations.ts";
+import type { Deletions } from "../deletions/index.ts";
 
 export interface WriteParts extends Pick<Kernel, "writer" | "show"> {
   readonly content: PeerContent;
   readonly loader: Loader | undefined;
+  readonly deletions: Deletions;
   /** Throws unless the peer is open and serves the name. */
-  readonly enter: (name: string) => void;
-  /** Resolves to whether the document existed. `bulk` is the same for all deletions of one call. */
-  readonly delete: (name: string, by: UserActor, bulk: object) => Promise<boolean>;
+  readonly enter: (operation: Operation, name: string) => void;
 }
 
 interface WriteRequest extends Omit<WriteOptions, "expects"> {
@@ -94,7 +96,8 @@ export async function writeEach(
       const lane = String(index % RECORDS_ASKING_MAX);
       if (patch === undefined) {
         const by = await asking.hold(lane, undefined, () => admitDeletion(name, request, signal));
-        const changed = await parts.delete(name, by, names);
+        parts.enter(OPERATIONS.delete, name);
+        const changed = await parts.deletions.delete(name, by, undefined, names);
         onCommitted();
         await parts.writer.awaitCopies(name, { copies, timeoutMs, signal });
         return { name, changed };
@@ -254,12 +257,12 @@ async function admit(
 ): Promise<UserActor> {
   signal?.throwIfAborted();
   const by = await authorize(name, "write", base);
-  enter(name);
+  enter(OPERATIONS.write, name);
   if (loader?.isNeededToEdit(name) !== true) return by;
   await loader.loadToEdit(name, signal);
   // A load can take longer than a grant lasts.
   const renewed = await authorize(name, "write", base);
-  enter(name);
+  enter(OPERATIONS.write, name);
   return renewed;
 }
 

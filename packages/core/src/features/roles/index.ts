@@ -4,12 +4,12 @@ import type { Role } from "@yarrow/protocol";
 import type { RoleSet, SetRole } from "@yarrow/replica";
 import { atMost } from "../../base/concurrency/at-most.ts";
 import { NameLocks } from "../../base/concurrency/name-locks.ts";
-import type { Kernel } from "../../documents/kernel.ts";
+import type { Kernel, Uses } from "../../documents/kernel.ts";
 import type { AuthorRecorder } from "../authors/index.ts";
 import { Demotion } from "./demotion.ts";
 import type { DemotionParts } from "./demotion.ts";
 
-interface Uses extends Pick<DemotionParts, "conflicts" | "peerNames"> {
+interface RolesParts extends Pick<Kernel, "requests" | "isFollower" | "closing">, DemotionParts {
   readonly authors: AuthorRecorder;
   /** How long a demotion waits for the search for conflicts. */
   readonly searchMs: number;
@@ -17,10 +17,10 @@ interface Uses extends Pick<DemotionParts, "conflicts" | "peerNames"> {
 
 export class Roles {
   readonly demotion: Demotion;
-  readonly #parts: Kernel & Uses;
+  readonly #parts: RolesParts;
   readonly #changes = new NameLocks();
 
-  constructor(kernel: Kernel, uses: Uses) {
+  constructor(kernel: Kernel, uses: Uses<RolesParts>) {
     this.#parts = { ...kernel, ...uses };
     this.demotion = new Demotion(this.#parts);
   }
