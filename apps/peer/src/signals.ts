@@ -45,10 +45,7 @@ export interface StopRequest extends Disposable {
  * data never exits on SIGTERM, which some platforms send several times.
  */
 export function onStopSignal(atOnce: () => void = () => {}, { handsOver = false } = {}): StopRequest {
-  let resolve: (signal: NodeJS.Signals) => void = () => {};
-  const requested = new Promise<NodeJS.Signals>((settle) => {
-    resolve = settle;
-  });
+  const { promise: requested, resolve } = Promise.withResolvers<NodeJS.Signals>();
   let firstMs: number | undefined;
   const listener = (signal: NodeJS.Signals): void => {
     if (firstMs === undefined) {

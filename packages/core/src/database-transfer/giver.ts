@@ -22,6 +22,7 @@ import { Slots } from "../base/concurrency/shared-slots.ts";
 import { unlessAborted } from "../base/concurrency/unless-aborted.ts";
 import { truncateReason } from "../base/network/web-sockets.ts";
 import type { Kernel, Uses } from "../documents/kernel.ts";
+import { scopedTimeout } from "../base/time/scoped-timeout.ts";
 import type { LinkVerdict } from "../links/link-guard.ts";
 import type { PeerCredentials } from "../members/credentials.ts";
 import { DATABASE_FILE } from "../store/database-file.ts";
@@ -135,7 +136,7 @@ export class TransferGiver {
   async #run(transfer: Transfer): Promise<void> {
     const { webSocket, verdict, signal, abort } = transfer;
     const { options, store, credentials, log } = this.#parts;
-    const deadline = setTimeout(() => abort(`the transfer took longer than ${TRANSFER_MS_MAX} ms`), TRANSFER_MS_MAX);
+    using _limit = scopedTimeout(() => abort(`the transfer took longer than ${TRANSFER_MS_MAX} ms`), TRANSFER_MS_MAX);
     try {
       const clusterId = store.syncs.peek(() => store.readClusterId())!;
       const statements = credentials.statements.shown().map((bytes) => Buffer.from(bytes).toString("base64url"));
@@ -153,8 +154,6 @@ export class TransferGiver {
       giveUp(webSocket, reason);
       const fields = { address: verdict.source, reason };
       log({ level: "warn", message: "a database transfer to a new peer was aborted", fields });
-    } finally {
-      clearTimeout(deadline);
     }
   }
 

@@ -68,17 +68,8 @@ export class Instruments {
   }
 
   #sample(name: MetricName, labels: Labels): Sample {
-    let samples = this.#samples.get(name);
-    if (samples === undefined) {
-      samples = new Map();
-      this.#samples.set(name, samples);
-    }
+    const samples = this.#samples.getOrInsertComputed(name, () => new Map());
     const key = labels === NO_LABELS ? "" : Object.values(labels).join("\0");
-    let sample = samples.get(key);
-    if (sample === undefined) {
-      sample = { labels, value: 0 };
-      samples.set(key, sample);
-    }
-    return sample;
+    return samples.getOrInsertComputed(key, () => ({ labels, value: 0 }));
   }
 }

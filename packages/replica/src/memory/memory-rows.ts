@@ -103,14 +103,10 @@ export class MemoryRows {
 
   /** Arrival times of the log rows of one incarnation, by sequence. */
   arrivals(document: DocumentId, incarnation: Incarnation): MemoryTable<ArrivalSequence, number> {
-    const key = incarnationKey(document, incarnation);
-    let table = this.#arrivalsByIncarnation.get(key);
-    if (table === undefined) {
-      table = this.#table<ArrivalSequence, number>(compareNumbers, () => 0);
-      this.#arrivalsByIncarnation.set(key, table);
+    return this.#arrivalsByIncarnation.getOrInsertComputed(incarnationKey(document, incarnation), () => {
       this.#incarnations.getOrInsertComputed(document, () => new Set()).add(incarnation);
-    }
-    return table;
+      return this.#table<ArrivalSequence, number>(compareNumbers, () => 0);
+    });
   }
 
   /** Incarnations of which there may be rows or snapshots, the newest first. */

@@ -162,9 +162,7 @@ function unlessGone(error: unknown): undefined {
 }
 
 async function listNames(level: Level): Promise<string[]> {
-  const names: string[] = [];
-  for await (const key of level.keys({ gte: keyOf("v1_sv"), lt: keyOf("v1_sw") })) names.push(secondText(key));
-  return names;
+  return Array.fromAsync(level.keys({ gte: keyOf("v1_sv"), lt: keyOf("v1_sw") }), secondText);
 }
 
 async function readUpdates(level: Level, name: string): Promise<readonly Uint8Array[]> {

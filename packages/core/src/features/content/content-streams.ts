@@ -8,7 +8,7 @@
 import { CONTENT_BYTES_MAX } from "@yarrow/content";
 import type { RootStream, StreamRequest } from "@yarrow/content/algorithms";
 import type { IdSet } from "@yarrow/content/conflicts";
-import { DOCUMENT_BYTES_MAX, YarrowError, isAlive } from "@yarrow/protocol";
+import { DOCUMENT_BYTES_MAX, YarrowError, isAlive, unlessInvalid } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
 import { applyParts } from "@yarrow/replica/content";
 import * as Y from "yjs";
@@ -272,11 +272,7 @@ function requestOf(content: unknown, options: ContentWriteOptions): Omit<StreamR
 
 /** The caller reports the error that ended the stream, and not a second one. */
 async function keepArrived(stop: () => void, handle: LiveDocument): Promise<void> {
-  try {
-    stop();
-  } catch (error) {
-    if (!(error instanceof YarrowError)) throw error;
-  }
+  unlessInvalid(stop);
   await handle.saved({ copies: 0 }).catch(() => undefined);
 }
 

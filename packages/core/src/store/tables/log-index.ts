@@ -13,7 +13,7 @@
  */
 import type { Incarnation } from "@yarrow/protocol";
 import type { ArrivalSequence, DocumentId } from "@yarrow/replica";
-import { StoreFullError } from "@yarrow/replica";
+import { unlessFull } from "@yarrow/replica";
 import type { Command, Connection, Query } from "../connections/connection.ts";
 
 /**
@@ -226,16 +226,14 @@ export class LogIndex {
   /** Rebuilds the table and the totals from the log. Nothing changes on a full disk. */
   #mend(): void {
     const { totals } = this.#connection;
-    try {
+    unlessFull(() => {
       this.#connection.transaction(() => {
         this.#rebuild();
         totals.add("logRows", (this.#countPlaces.get()?.[0] ?? 0) - totals.counts.logRows);
         totals.recountDocuments();
       });
       this.#load();
-    } catch (error) {
-      if (!(error instanceof StoreFullError)) throw error;
-    }
+    });
   }
 
   /** True if the totals are older than the table. Fresh rows would then be read twice, and fail the next flush. */
