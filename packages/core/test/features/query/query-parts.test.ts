@@ -73,7 +73,7 @@ it("[ERA1] data removed from the projection is scrubbed in place, without space 
       id,
       name: `${id}`,
       incarnation: 1,
-      fingerprint: [],
+      fingerprint: new Uint8Array(),
       headBytes: 0,
       tailBytes: 0,
       lastArrivalMs: 0,
