@@ -156,7 +156,7 @@ function openProjection() {
         id,
         name,
         incarnation: 1,
-        fingerprint: [],
+        fingerprint: new Uint8Array(),
         headBytes: 0,
         tailBytes: 0,
         lastArrivalMs: 0,

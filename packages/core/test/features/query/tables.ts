@@ -16,7 +16,7 @@ export function openTable(folder) {
 
 export function put(table, id, text, content = {}) {
   const sizes = { headBytes: 0, tailBytes: 0, lastArrivalMs: 0, lastSequence: id };
-  const row = { id, name: `${id}`, incarnation: 1, fingerprint: [], ...sizes };
+  const row = { id, name: `${id}`, incarnation: 1, fingerprint: new Uint8Array(), ...sizes };
   table.transaction(() => table.write(row, { kinds: "{}", body: "{}", text, ...content }));
 }
 

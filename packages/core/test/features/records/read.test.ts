@@ -141,7 +141,7 @@ it("[BLK4] consecutive finds notice that the projection's file has been replaced
       id: 1,
       name,
       incarnation: 1,
-      fingerprint: [],
+      fingerprint: new Uint8Array(),
       headBytes: 0,
       tailBytes: 0,
       lastArrivalMs: 0,
