@@ -122,7 +122,7 @@ it(
   async () => {
     const data = temporaryFolder();
     const before = await startPeer({ data });
-    const options = { after: await write(before, "note", "Grüße aus 東京都"), timeoutMs: 60_000 };
+    const options = { waitFor: await write(before, "note", "Grüße aus 東京都"), timeoutMs: 60_000 };
     await before.search("aus", options);
     await before.close();
     new Database(join(data, "query.db")).exec("DROP TABLE search_index; PRAGMA user_version = 2").close();
