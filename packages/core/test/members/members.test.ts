@@ -111,7 +111,10 @@ describe("a peer that comes to a member", () => {
       "an invitation that was made beside another member",
       async (cluster) => {
         const other = await startPeer({ join: cluster.invite() });
-        return { join: cluster.invite({ host: other }), peers: [cluster.host.url!], discovery: false };
+        const join = cluster.invite({ host: other });
+        // The peer also dials the invitation's address, and could be admitted there before it meets the host.
+        await other.close();
+        return { join, peers: [cluster.host.url!], discovery: false };
       },
       "created on another peer",
     ],
