@@ -9,7 +9,7 @@ import { decodeToken } from "@yarrow/replica";
 export function refuseTokenAsAfter(after: unknown): void {
   if (typeof after !== "string" || !isConsistencyToken(after)) return;
   throw new YarrowError("YARROW_CONFIG_INVALID", "a consistency token belongs in waitFor, but was given as after", {
-    hint: "Pass the token as waitFor, or call peer.waitFor(token) first. Use after only as the cursor of a page.",
+    hint: "Pass it as waitFor to an HTTP read, a query or a search. Before any other method, call peer.waitFor(token).",
   });
 }
 
