@@ -104,7 +104,8 @@ export class DocumentCopier {
   }
 
   content(source: LivingDocument, purpose: CopyWork["purpose"]): Promise<Uint8Array | undefined> {
-    const [{ name }, how] = [source.row, { purpose, keepDeleted: this.#host.replica.config.keepDeleted > 0 }];
+    const { name } = source.row;
+    const how = { purpose, keepDeleted: this.#host.replica.config.keepDeleted > 0 };
     return source.decode(
       INLINE_BYTES_MAX,
       (parts, deleteSet) => {

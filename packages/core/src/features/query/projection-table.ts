@@ -121,7 +121,8 @@ export class ProjectionTable {
    */
   write(row: DocumentRow, content: ReadableContent | ProjectionError): void {
     const { id, name, incarnation, lastArrivalMs, lastSequence } = row;
-    const [fingerprint, bytes] = [row.fingerprint.toHex(), row.headBytes + row.tailBytes];
+    const fingerprint = row.fingerprint.toHex();
+    const bytes = row.headBytes + row.tailBytes;
     const readable = typeof content === "string" ? undefined : content;
     const error = typeof content === "string" ? content : row.quarantined ? "incomplete" : null;
     const before = this.textIndexes.read(id);
