@@ -19,8 +19,8 @@ export interface AuthorizeQuestion {
   /**
    * Set, while `name` is undefined, if the request lists, follows or searches only the names that start with this text.
    * Grant it only if the user may read every such document, because results are not checked one by one. If neither
-   * field is set, the request is about all documents. A hook that reads `name` and never reads `prefix` grants neither
-   * kind of request.
+   * field is set, the request is about all documents. A hook that reads `name` but not `prefix`, or that first copies or
+   * serializes its argument, grants such a request only by repeating `prefix` in its grant.
    */
   readonly prefix?: string | undefined;
   /**
@@ -46,6 +46,11 @@ export interface AuthorizeGrant {
   readonly history?: boolean | undefined;
   /** False hides awareness in both directions: the user sees no cursors or names, and shows none. Default true. */
   readonly presence?: boolean | undefined;
+  /**
+   * Confirms that the user has this access to every document that starts with this text, or with `""` to all documents.
+   * It matters only for a request without a `name`, and only if the hook has not read the question's own `prefix`.
+   */
+  readonly prefix?: string | undefined;
 }
 
 /** A rejection with a reason that is shown to the client. */

@@ -12,10 +12,12 @@ export interface PrefixRefusal {
 }
 
 export const PREFIX_NOT_READ: PrefixRefusal = {
-  reason: "this request is about many documents, but the application's authorize hook checks only name, and not prefix",
+  reason:
+    "the authorize hook must repeat prefix in its grant, and grant it only if the user may read every document under it",
   problem:
-    "a list, search or query was refused, because the authorize hook reads `name` but not `prefix`; " +
-    "make it check `prefix` when `name` is undefined (if both are undefined, the request is about all documents)",
+    "a list, search or query was refused, because the authorize hook reads `name` but not `prefix`, or has copied or " +
+    'logged its argument; repeat `prefix` in the grant ("" for all documents), and grant it only if the user may read ' +
+    "every document under it",
 };
 
 export const PREFIX_NOT_REPEATED: PrefixRefusal = {
@@ -37,36 +39,46 @@ export function unwatched(question: AuthorizeQuestion): AuthorizeQuestion {
 
 /** A question without a name, which notes the fields that the hook looks at. */
 export class WatchedQuestion {
-  /** To be passed to the hook. A hook that spreads it, or passes it to another function, reads what those read. */
+  /** To be passed to the hook. A hook that passes it to another function reads what that function reads. */
   readonly question: AuthorizeQuestion;
+  readonly #asked: AuthorizeQuestion;
   readonly #read = new Set<PropertyKey>();
+  /** A copy reads every field, and nothing shows which of its fields the hook then looks at. */
+  #isCopied = false;
 
   constructor(plain: AuthorizeQuestion) {
+    this.#asked = { ...plain };
     // Unlike getters, a proxy keeps the fields writable, and `console.log` shows them without reading them.
     this.question = new Proxy(plain, {
       get: (target, field) => {
-        this.#read.add(field);
+        this.#note(field);
         return Reflect.get(target, field) as unknown;
       },
       has: (target, field) => {
-        this.#read.add(field);
+        this.#note(field);
         return Reflect.has(target, field);
       },
-      // A question about all documents has no field `prefix`, so a copy of it would read only `name`.
       ownKeys: (target) => {
-        this.#read.add("prefix");
+        this.#isCopied = true;
         return Reflect.ownKeys(target);
       },
     });
     PLAIN.set(this.question, plain);
   }
 
-  get hasIgnoredPrefix(): boolean {
-    return this.#read.has("name") && !this.#read.has("prefix");
+  /** Whether the hook may have decided on this grant by `name` alone. */
+  ignoresPrefix(grant: { readonly prefix?: unknown; readonly request?: unknown }): boolean {
+    if (!this.#read.has("name") || this.#read.has("prefix")) return false;
+    // A grant that is itself a copy of the question repeats the prefix by accident.
+    return grant.request === this.#asked.request || !coversPrefix(grant.prefix, this.#asked.prefix);
+  }
+
+  #note(field: PropertyKey): void {
+    if (field !== "prefix" || !this.#isCopied) this.#read.add(field);
   }
 }
 
-/** Whether the `prefix` of an authorize URL's answer covers the prefix in question. Undefined means all documents. */
+/** Whether the `prefix` of a grant covers the prefix in question. Undefined means all documents. */
 export function coversPrefix(answered: unknown, asked: string | undefined): boolean {
   return typeof answered === "string" && (asked ?? "").startsWith(answered);
 }

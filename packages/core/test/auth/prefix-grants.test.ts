@@ -45,8 +45,23 @@ describe("[TEN1] an authorize function", () => {
     ["reads name after waiting", async (question) => (await setImmediate(), byName(question))],
     ["logs its argument", (question) => inspect(question) && byName(question)],
     ["passes on only some fields", ({ request, name, token }) => byBoth({ request, name, token })],
+    ["spreads its argument", (question) => byName({ ...question })],
+    ["takes the rest of its argument", ({ name, ...rest }) => byName({ ...rest, name })],
+    ["serializes its argument", (question) => JSON.stringify(question) && byName(question)],
+    ["serializes its argument afterwards", (question) => byName(question) && JSON.stringify(question) && BOB],
+    ["logs each field twice", (asked) => Object.keys(asked).map((key) => [typeof asked[key], asked[key]]) && BOB],
+    ["spreads its argument into the grant", (question) => byName(question) && { ...question, ...BOB }],
   ])("grants only single documents if it %s", async (_how, authorize) => {
     expect(await grantsOf(authorize)).toEqual([true, false, false]);
+  });
+
+  test.each([
+    [null, [true, false, false]],
+    ["notes/7/", [true, false, false]],
+    ["notes/", [true, true, false]],
+    ["", [true, true, true]],
+  ])("that copies its argument grants no more than the prefix %j of its grant", async (prefix, expected) => {
+    expect(await grantsOf((question) => byName({ ...question }) && { ...BOB, prefix })).toEqual(expected);
   });
 
   test.each([
@@ -55,8 +70,11 @@ describe("[TEN1] an authorize function", () => {
     ["reads both fields", byBoth],
     ["reads prefix after waiting", async (asked) => asked.name !== DIARY && (await setImmediate(), byBoth(asked))],
     ["tests for the field", (asked) => ("prefix" in asked ? BOB : byName(asked))],
-    ["spreads its argument", (question) => byBoth({ ...question })],
-    ["takes the rest of its argument", ({ name, ...rest }) => byBoth({ name, ...rest })],
+    ["names prefix before the rest of its argument", ({ name, prefix, ...rest }) => byBoth({ ...rest, name, prefix })],
+    [
+      "copies its argument and repeats the prefix",
+      (asked) => byBoth({ ...asked }) && { ...BOB, prefix: asked.prefix ?? "" },
+    ],
     ["changes its argument", (question) => Object.assign(question, { token: "ann" }).token === "ann" && BOB],
   ])("grants prefixes if it %s", async (_how, authorize) => {
     expect(await grantsOf(authorize)).toEqual([true, true, true]);
@@ -65,6 +83,14 @@ describe("[TEN1] an authorize function", () => {
   test.each([
     ["only name", (inner) => (asked) => (asked.name === DIARY ? undefined : inner(asked)), false],
     ["both fields", (inner) => (asked) => byBoth(asked) && inner(asked), true],
+    ["a copy", (inner) => (asked) => byName({ ...asked }) && inner({ ...asked }), false],
+    [
+      "each field",
+      (inner) =>
+        ({ request, name, prefix, token }) =>
+          inner({ request, name, prefix, token }),
+      true,
+    ],
     ["neither field", (inner) => (asked) => inner(asked), true],
   ])("that wraps one of Yarrow's functions is judged by its own reading of %s", async (_what, wrap, grantsLists) => {
     const key = createApplicationKey();
@@ -81,8 +107,8 @@ describe("[TEN1] an authorize function", () => {
     "that reads only name is explained to the caller and the operator, with %j",
     async (options) => {
       const peer = await startPeer({ authorize: byName, ...options });
-      await expectNoLists(peer, "checks only name");
-      expect(problemOf(peer)).toContain("make it check `prefix`");
+      await expectNoLists(peer, "must repeat prefix in its grant");
+      expect(problemOf(peer)).toContain("only if the user may read every document under it");
     },
   );
 
