@@ -57,6 +57,60 @@ it("[EPH16] a fleet waits while it has a second writer, and keeps serving with o
   expect(first.status().copies.waiting).toMatchObject({ edits: 0, documents: 0 });
 });
 
+async function startVisited(options = {}) {
+  const instance = await startReady([], { ephemeral: BRIEF, durability: { timeoutMs: 200 } });
+  const visitor = await start([instance], options);
+  await visitor.ready();
+  await until(() => instance.status().copies.wanted === 1);
+  return { instance, visitor };
+}
+
+it("[EPH16] a lasting writer that has left is awaited until it is forgotten", async () => {
+  const { instance, visitor } = await startVisited();
+  await visitor.close();
+  await until(() => openLinks(instance) === 0);
+  await expect(put(instance, "early")).rejects.toMatchObject(MISSING);
+  await until(() => instance.status().problems.some(({ detail }) => detail.includes("yarrow link forget")));
+  await instance.forgetPeer(visitor.peerId);
+  await expect(put(instance, "late")).resolves.toMatchObject({ changed: true });
+  expect(problemsOf(instance)).not.toContain("copies");
+});
+
+it("[EPH16] forgetting one lasting writer does not end the wait for another", async () => {
+  const { instance, visitor } = await startVisited();
+  const other = await start([instance]);
+  await other.ready();
+  await Promise.all([visitor.close(), other.close()]);
+  await until(() => openLinks(instance) === 0);
+  await instance.forgetPeer(visitor.peerId);
+  await expect(put(instance, "order")).rejects.toMatchObject(MISSING);
+});
+
+it("[EPH16] a lasting writer is not awaited once it is demoted, and again once it is promoted", async () => {
+  const { instance, visitor } = await startVisited();
+  await visitor.setRole("follower");
+  await until(() => instance.status().copies.wanted === 0);
+  await visitor.setRole("writer");
+  await until(() => instance.status().copies.wanted === 1);
+  await visitor.setRole("follower");
+  await until(() => visitor.status().demotion.state === "confirmed");
+  await visitor.close();
+  await expect(put(instance, "order")).resolves.toMatchObject({ changed: true });
+});
+
+it("[EPH16] a lasting writer that returns as a follower is not awaited", async () => {
+  const { instance, visitor } = await startVisited();
+  await visitor.close();
+  await start([instance], { data: visitor.data, role: "follower" });
+  await expect.poll(() => instance.status().copies.wanted).toBe(0);
+});
+
+it("[EPH16] a job that has finished is not awaited, because no list shows it", async () => {
+  const { instance, visitor } = await startVisited({ listen: undefined });
+  await visitor.close();
+  await expect.poll(() => instance.status().copies.wanted).toBe(0);
+});
+
 it("[EPH16] a follower is no reason to wait", async () => {
   const instance = await startReady([], { ephemeral: BRIEF });
   const follower = await start([instance], { role: "follower" });

@@ -196,7 +196,7 @@ export class Links {
   /** Ends links after a role change. The peer that had dialled redials immediately. */
   renew(role: Role, now: number, links: readonly Link[] = this.all()): void {
     for (const link of links) {
-      if (link.own.role !== role) this.refuse(link, "YARROW_ROLE_CHANGED", `this peer is a ${role} now`, now);
+      if (link.own.role !== role) this.refuse(link, "YARROW_ROLE_CHANGED", describeNewRole(role), now);
     }
   }
 
@@ -395,6 +395,7 @@ export class Links {
     const { state } = link;
     if ((state.kind === "open" || state.kind === "asking") && isRoleRefusal(code, detail))
       roleRefused(state.hello.peerId, now);
+    link.endedAsFollower = code === "YARROW_ROLE_CHANGED" && detail === describeNewRole("follower");
     if (INTERRUPTIONS.has(code)) this.#interrupt(link, now);
     // The other peer was only probing this address and never sent a hello, so there is nothing to report.
     if (!link.weDialled && link.state.kind === "handshaker" && isMet(REFUSED_HERE[code]))
@@ -497,4 +498,9 @@ export class Links {
   #emitFact(fact: Fact): void {
     this.#options.emit({ type: "observe", fact });
   }
+}
+
+/** The other peer recognizes a demotion by this text. */
+function describeNewRole(role: Role): string {
+  return `this peer is a ${role} now`;
 }
