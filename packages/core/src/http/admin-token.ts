@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import fs from "node:fs";
 import path from "node:path";
-import { giveToOwner } from "../base/files/private-file.ts";
+import { replaceFile, unlessDiskFull } from "../base/files/private-file.ts";
 import { isGarbled } from "../members/checked-lines.ts";
 
 export const ADMIN_TOKEN_FILE = "admin.token";
@@ -14,7 +14,7 @@ export function readAdminToken(folder: string): string {
   const found = fs.existsSync(file) ? fs.readFileSync(file, "utf8").trim() : "";
   if (found !== "" && !isGarbled(found)) return found;
   const token = randomBytes(32).toString("base64url");
-  fs.writeFileSync(file, `${token}\n`, { mode: 0o600, flush: true });
-  giveToOwner(file);
+  // On a full disk nobody learns this token, but the address still serves what needs none.
+  unlessDiskFull(() => replaceFile(file, `${token}\n`));
   return token;
 }

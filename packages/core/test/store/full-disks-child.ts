@@ -22,7 +22,7 @@ async function startSite(label, options) {
   mkdirSync(disk);
   execFileSync("mount", ["-t", "tmpfs", "-o", `size=${DISK_MIB}m`, "tmpfs", disk]);
   const lines = [];
-  const peer = await createPeer({
+  const settings = {
     data: join(disk, "data"),
     listen: "127.0.0.1:0",
     cluster: "disks",
@@ -32,15 +32,21 @@ async function startSite(label, options) {
     limits: { roundBackoffMaxMs: 1_000 },
     log: ({ message }) => lines.push(message),
     ...options,
-  });
+  };
   const site = {
-    peer,
+    peer: await createPeer(settings),
+    restartFull: async (more) => {
+      site.fill();
+      await site.peer.close();
+      site.fill();
+      site.peer = await createPeer({ ...settings, ...more });
+    },
     fill: () => assert.throws(() => appendFileSync(join(disk, "filler"), Buffer.alloc(DISK_MIB * 2 ** 20)), /ENOSPC/),
     free: () => rmSync(join(disk, "filler")),
     count: (text) => lines.filter((line) => line.includes(text)).length,
-    saysAway: () => peer.status().problems.some(({ detail }) => detail.includes("turns users away")),
+    saysAway: () => site.peer.status().problems.some(({ detail }) => detail.includes("turns users away")),
     get: async (path) =>
-      (await fetch(peer.url.replace("ws", "http") + path, { headers: { authorization: "Bearer ann" } })).status,
+      (await fetch(site.peer.url.replace("ws", "http") + path, { headers: { authorization: "Bearer ann" } })).status,
   };
   sites.push(site);
   return site;
@@ -177,5 +183,17 @@ async function siblings() {
   );
 }
 
-await { oneThenAll, spaces, siblings }[scenario]();
+async function restart() {
+  const site = await startSite("alone", { spaces: { a: {} }, keepUnlisted: true });
+  const names = ["a/note", "note"];
+  for (const name of names) await site.peer.write(name, "tea", TEXT);
+  // These commits fit into the logs, but the database files can no longer grow to take them.
+  for (const name of names) await site.peer.write(`${name}s`, "x".repeat(600_000), TEXT);
+  await site.restartFull({ admin: "127.0.0.1:0", authors: true });
+  for (const name of names) assert.equal(await site.get(`/documents/${name}s`), 200);
+  site.free();
+  for (const name of names) await site.peer.write(`${name}-later`, "x".repeat(100_000), TEXT);
+}
+
+await { oneThenAll, spaces, siblings, restart }[scenario]();
 process.exit(0);

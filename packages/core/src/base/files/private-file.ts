@@ -135,6 +135,15 @@ export function replaceFile(file: string, content: string | Uint8Array, { isDura
   if (isDurable) syncFolder(path.dirname(file));
 }
 
+/** Skips a write that a later start repeats, if the disk has no space for it. */
+export function unlessDiskFull(write: () => void): void {
+  try {
+    write();
+  } catch (error) {
+    if (!["ENOSPC", "EDQUOT"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
+  }
+}
+
 /**
  * Error codes that mean a folder cannot be synced, for example on a network file system or if it is writable but not
  * readable.
