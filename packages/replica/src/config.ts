@@ -153,11 +153,11 @@ export interface ReplicaConfig extends EngineLimits {
   /** Shortest interval between a follower's lag reports. Higher: a writer's `status` shows the lag later. */
   readonly lagReportMs: number;
   /**
-   * How long a repaired peer, or a space that is added to a synced peer, waits for a link to a synced peer before it
-   * serves the data that it has. A new peer only warns after this time.
+   * How long a repaired peer waits for a link to a synced peer before it serves the data that it has. A new peer only
+   * warns after this time.
    */
   readonly fillAloneMs: number;
-  /** How long the sync of such a peer or space may stall before it serves. Lower: clients may see empty documents. */
+  /** How long the sync of a repaired peer may stall before it serves. Lower: clients may see empty documents. */
   readonly fillStuckMs: number;
   /** How long an embedded call waits for an initial sync that makes no progress. It then fails with YARROW_TIMEOUT. */
   readonly fillCallMs: number;

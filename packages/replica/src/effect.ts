@@ -435,7 +435,7 @@ export type Fact =
    * Clients are accepted without an initial sync. The operator has said so (`skipped`), or the peer has no other peer's
    * address (`no-peers`). For an added space, no synced peer was reachable (`alone`) or made progress (`stuck`).
    */
-  | { readonly kind: "not-filled"; readonly because: "skipped" | "no-peers" | "alone" | "stuck"; readonly ms: number }
+  | { readonly kind: "not-filled"; readonly because: "skipped" | "no-peers"; readonly ms: number }
   /** The initial sync has made no progress for a while. The peer keeps waiting. */
   | { readonly kind: "filling-stalled"; readonly ms: number }
   /** An ephemeral peer accepts clients after `ms`, although it has not synced since it started. */

@@ -171,14 +171,30 @@ describe("[FIL4] a peer that reaches no other", () => {
     expect((await start([NOWHERE], { data: first.data })).status()).toMatchObject({ state: "ready", unsynced: true });
   });
 
-  it("starts a space that is added once it has synced", async () => {
+  it("waits with a space that is added after its sync too, and stays ready meanwhile", async () => {
     const old = await start([], { spaces: { shop: {} } });
-    const peer = await start([old], { spaces: { shop: {} }, limits: { fillAloneMs: 50 } });
+    const lines: LogLine[] = [];
+    const options = { limits: { fillAloneMs: 50, fillStuckMs: 50 }, log: (line) => lines.push(line) };
+    const peer = await start([old], { spaces: { shop: {} }, ...options });
     await peer.ready();
-    await old.close();
+    await peer.setSpaces({ shop: {}, wiki: { peers: [old.url, NOWHERE] } });
+    await until(() => lines.some(({ message, fields }) => fields.space === "wiki" && message.includes("skip-sync")));
+    expect([await statusOf(peer, "/readyz"), await statusOf(peer, "/documents/wiki/home")]).toEqual([200, 503]);
+    expect(() => peer.documents()).toThrow(expect.objectContaining({ code: "YARROW_PEER_BUSY" }));
+    expect(peer.status().problems).toContainEqual(
+      expect.objectContaining({ part: "space", detail: expect.stringContaining("link skip-sync") }),
+    );
+    await peer.skipInitialSync();
+    expect(await statusOf(peer, "/documents/wiki/home")).toBe(404);
+  });
+
+  it("starts an added space once each address has said that it lacks it", async () => {
+    const old = await start([], { spaces: { shop: {} } });
+    const peer = await start([old], { spaces: { shop: {} }, limits: { fillAloneMs: 600_000 } });
+    await peer.ready();
     await peer.setSpaces({ shop: {}, wiki: {} });
-    expect(peer.documents()).toEqual([]);
     await until(() => peer.space("wiki").status().state === "ready");
+    expect(await statusOf(peer, "/documents/wiki/home")).toBe(404);
   });
 
   it("does not take a space whose first sync a restart has interrupted for an added one", async () => {
