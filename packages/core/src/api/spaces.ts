@@ -39,6 +39,7 @@ export type SpaceState = "starting" | "joining" | "ready" | "read-only" | "faile
 export interface SpaceStatus {
   readonly name: string;
   readonly state: SpaceState;
+  /** Whether clients are refused: by the setting, or because a new space lacks the unlisted documents of its prefix. */
   readonly closed: boolean;
   /** The `role` in the space's own entry, if it has one. */
   readonly configuredRole: Role | undefined;

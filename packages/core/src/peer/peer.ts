@@ -64,6 +64,7 @@ export class RunningPeer implements PeerContext {
       this.assertAcceptsCalls(),
     );
     const backend = createBackend(this);
+    parts.hosting?.built(backend, this.services.features.revocations);
     this.frontend = parts.hosting?.createFrontend(backend) ?? new ProcessFrontend(parts, backend, this.peer);
     this.#watches = this.services.watch();
   }
@@ -109,11 +110,11 @@ export class RunningPeer implements PeerContext {
     });
   }
 
-  enter({ scope, hasTarget, isBestEffort }: Operation, name?: unknown, target?: unknown): void {
+  enter({ scope, hasTarget, isBestEffort, reachesOldCopies }: Operation, name?: unknown, target?: unknown): void {
     const { names } = this.services;
     if (!isBestEffort) this.assertAcceptsCalls();
     if (scope !== "name") return;
-    names.check(name as string);
+    if (!reachesOldCopies || !names.isFormer(name)) names.check(name as string);
     if (hasTarget) names.checkTarget(target as string);
     if (!isBestEffort) checkName(name as string);
   }

@@ -45,6 +45,8 @@ export interface Operation {
   readonly skipsSync?: true;
   /** The operation reads documents, although its scope is `replica`. */
   readonly readsDocuments?: true;
+  /** An operator may use it on the root set's hidden copies of a space that is no longer listed. */
+  readonly reachesOldCopies?: true;
   /** The position of the options that hold `prefix`. */
   readonly optionsAt?: number;
   /** Those options may hold the `name` of one document instead. */
@@ -73,7 +75,14 @@ export const OPERATIONS = {
   importUpdate: { scope: "name", skipsSync: true, writes: true, skipsLoad: true },
   importState: { scope: "name", writes: true, skipsLoad: true, routes: ["POST /import/{name}"] },
   delete: { scope: "name", writes: true, deletes: true, skipsLoad: true, routes: ["DELETE /documents/{name}"] },
-  erase: { scope: "name", writes: true, deletes: true, skipsLoad: true, routes: ["POST /erase/{name}"] },
+  erase: {
+    scope: "name",
+    writes: true,
+    deletes: true,
+    skipsLoad: true,
+    reachesOldCopies: true,
+    routes: ["POST /erase/{name}"],
+  },
   flush: { scope: "name", skipsLoad: true, routes: ["POST /flush/{name}"] },
   reset: { scope: "name", writes: true, routes: ["POST /reset/{name}"] },
   copy: { scope: "name", writes: true, hasTarget: true, routes: ["POST /copy/{name}"] },
@@ -98,7 +107,7 @@ export const OPERATIONS = {
   waitFor: { scope: "token", routes: ["POST /wait"] },
 
   // A host also lists documents across replicas; see `spaces/list-documents.ts`.
-  documents: { scope: "prefix", optionsAt: 0, isSync: true, routes: ["GET /documents"] },
+  documents: { scope: "prefix", optionsAt: 0, isSync: true, reachesOldCopies: true, routes: ["GET /documents"] },
   changes: { scope: "prefix", skipsSync: true, optionsAt: 0, isSync: true, routes: ["GET /changes"] },
   search: { scope: "prefix", optionsAt: 1, routes: ["GET /search"] },
   records: {

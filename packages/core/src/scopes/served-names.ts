@@ -22,6 +22,7 @@ interface Named {
 export class ServedNames {
   #scope: NameScope;
   #except: ReadonlySet<string | undefined>;
+  #former: ReadonlySet<string | undefined> = new Set();
 
   constructor(scope: NameScope = { except: [] }) {
     this.#scope = scope;
@@ -37,10 +38,17 @@ export class ServedNames {
     return "except" in this.#scope && this.#except.size === 0 ? 0 : crc32(JSON.stringify(this.#scope)) | 1;
   }
 
-  /** Serves everything except these spaces from now on. */
-  exclude(spaces: readonly string[]): void {
+  /** Serves everything except the listed and the former spaces from now on. */
+  exclude(listed: readonly string[], former: readonly string[]): void {
+    const spaces = [...listed, ...former];
     this.#scope = { except: spaces.toSorted() };
     this.#except = new Set(spaces);
+    this.#former = new Set(former);
+  }
+
+  /** Whether a name or prefix lies in a former space. Its host lets only operators list and erase these copies. */
+  isFormer(text: unknown): boolean {
+    return typeof text === "string" && this.#former.has(spaceOf(text));
   }
 
   has(name: string): boolean {
@@ -75,6 +83,7 @@ export class ServedNames {
 
   /** Lists a page of served names. `read` returns up to `limit` rows of any names, in order. */
   list<Query extends Page, Row extends Named>(query: Query, limit: number, read: (query: Query) => Row[]): Row[] {
+    if (this.isFormer(query.prefix)) return read(query);
     const found: Row[] = [];
     for (let next: Query | undefined = this.#narrow(query); next !== undefined;)
       next = this.#collect(next, limit, read(next), found);

@@ -8,6 +8,7 @@ import type { Problem } from "../base/monitoring/problems.ts";
 import type { Awaited } from "../base/concurrency/wait-until-ready.ts";
 import type { ServedNames } from "../scopes/served-names.ts";
 import type { Erasures } from "../documents/erasures.ts";
+import type { Revocations } from "../features/revocations/index.ts";
 import type { Sources } from "../http/sources.ts";
 import type { Authentication } from "../sessions/authentication.ts";
 import type { SessionSockets } from "../sessions/session-sockets.ts";
@@ -41,6 +42,8 @@ export interface Hosting {
   readonly memberCopy: string | undefined;
   /** Erases a document together with its copy from before a split. Returns undefined if it has no such copy. */
   readonly eraseWithOldCopy: (name: string, options: EraseOptions) => Promise<EraseReport | undefined>;
+  /** Called once the peer is built, and before its links have brought anything. */
+  readonly built: (backend: PeerBackend, revocations: Revocations) => void;
   readonly createFrontend: (backend: PeerBackend) => Frontend;
 }
 

@@ -1,11 +1,12 @@
 /**
  * Finds the replica for a document name, a prefix or a space. Every endpoint of a host asks here, so all give the same
  * answer. The root set is the replica in the data folder itself, which holds the unlisted documents. It never answers
- * for documents that a hosted space holds.
+ * for documents that a space holds, or has held.
  */
 import { YarrowError } from "@yarrow/protocol";
 import { checkName } from "@yarrow/replica";
 import { listNames } from "../scopes/combine.ts";
+import type { Operation } from "../scopes/operations.ts";
 import { wrongSpace } from "../scopes/served-names.ts";
 import { spaceNameProblem, spaceOf, UNLISTED } from "../scopes/space-name.ts";
 import type { PeerBackend } from "../server/hosting.ts";
@@ -14,9 +15,13 @@ import type { Space } from "./space.ts";
 /** Operators include links and the embedding program. Only they reach closed spaces and learn why a space has failed. */
 export type Audience = "client" | "operator";
 
+const LIST_AGAIN = "It has been a space here, so list it in the spaces setting again to use its names. ";
+
 export class Directory {
   /** In order of name. */
   listed: ReadonlyMap<string, Space | "away"> = new Map();
+  /** The spaces that have opened beside the root set, and are no longer listed; see `splits.ts`. */
+  former: ReadonlySet<string> = new Set();
   root: PeerBackend | undefined;
   isClosed = false;
 
@@ -35,8 +40,19 @@ export class Directory {
     return [this.root, ...open.map(({ backend }) => backend)].filter((backend) => backend !== undefined);
   }
 
+  /** Whether a name or prefix lies in a former space. */
+  isFormer(text: string): boolean {
+    return this.former.has(spaceOf(text) ?? "");
+  }
+
+  /** The root set, if this is one of the operator's operations that reach its copies of a former space. */
+  ofOldCopies({ reachesOldCopies }: Operation, text: unknown): PeerBackend | undefined {
+    return reachesOldCopies && typeof text === "string" && this.isFormer(text) ? this.ofRoot("operator") : undefined;
+  }
+
   /** The peer of a name, if it is running. */
   find(name: string): PeerBackend | undefined {
+    if (this.isFormer(name)) return undefined;
     const space = this.listed.get(spaceOf(name) ?? "");
     return space === undefined ? this.root : space === "away" ? undefined : space.backend;
   }
@@ -49,7 +65,8 @@ export class Directory {
     if (space === undefined) {
       const problem = name === UNLISTED ? "this peer keeps no unlisted documents" : spaceNameProblem(name);
       const message = problem ?? `this peer hosts no space named ${name}`;
-      throw new YarrowError("YARROW_SPACE_UNKNOWN", message, this.#hint("", audience));
+      const advice = this.former.has(name) && audience === "operator" ? LIST_AGAIN : "";
+      throw new YarrowError("YARROW_SPACE_UNKNOWN", message, this.#hint(advice, audience));
     }
     if (space === "away")
       throw new YarrowError("YARROW_SPACE_AWAY", `space ${name} is hosted on other peers; connect to one of them`);
@@ -100,12 +117,13 @@ export class Directory {
   ofStoredName(text: string, within: string | undefined, audience: Audience): PeerBackend {
     this.assertOpen();
     const space = spaceOf(text);
+    const isInSpace = this.listed.has(space ?? "") || this.isFormer(text);
     if (within === UNLISTED) {
-      if (this.listed.has(space ?? "")) throw wrongSpace(text, undefined);
+      if (isInSpace) throw wrongSpace(text, undefined);
       return this.ofSpace(within, audience);
     }
     if (within !== undefined && space !== within) throw wrongSpace(text, within);
-    if (this.root !== undefined && !this.listed.has(space ?? "")) return this.root;
+    if (this.root !== undefined && !isInSpace) return this.root;
     if (space !== undefined) return this.ofSpace(space, audience);
     const message = `a document name must start with a space of this peer and a slash, and ${JSON.stringify(text)} does not`;
     throw new YarrowError("YARROW_SPACE_UNKNOWN", message, this.#hint("", audience));

@@ -96,22 +96,20 @@ export function createHostPeer(host: Host, plan: (spaces: SpaceList) => Plans): 
   });
 }
 
-function select(
-  directory: Directory,
-  { scope, optionsAt = 0, takesName }: Operation,
-  args: readonly unknown[],
-): InternalPeer {
+function select(directory: Directory, operation: Operation, args: readonly unknown[]): InternalPeer {
+  const { scope, optionsAt = 0, takesName } = operation;
   const first = args[0] as string;
   switch (scope) {
     case "name":
-      return ofName(directory, first);
+      return directory.ofOldCopies(operation, first)?.peer ?? ofName(directory, first);
     case "stored-name":
       return directory.ofStoredName(first, undefined, "operator").peer;
     case "token":
       return ofName(directory, nameOfToken(first));
     case "prefix": {
       const { name, prefix } = (args[optionsAt] ?? {}) as { readonly name?: string; readonly prefix?: string };
-      return takesName && name !== undefined ? ofName(directory, name) : ofPrefix(directory, prefix);
+      if (takesName && name !== undefined) return ofName(directory, name);
+      return directory.ofOldCopies(operation, prefix)?.peer ?? ofPrefix(directory, prefix);
     }
     case "replica":
     case "process":

@@ -8,6 +8,7 @@ import { TURNS_USERS_AWAY } from "../store/disk-space/disk-space.ts";
 import type { Directory } from "./directory.ts";
 import { describeUncopied } from "./old-copies.ts";
 import type { Space } from "./space.ts";
+import type { Splits } from "./splits.ts";
 
 /** The fields that describe the process itself. */
 export type ProcessStatus = Pick<
@@ -63,11 +64,13 @@ const NO_SET = {
 
 export class HostStatus {
   readonly #directory: Directory;
+  readonly #splits: Splits;
   /** When the current trouble of each space was first seen. */
   readonly #troubledSince = new WeakMap<Space, number>();
 
-  constructor(directory: Directory) {
+  constructor(directory: Directory, splits: Splits) {
     this.#directory = directory;
+    this.#splits = splits;
   }
 
   read({ synchronous, ...own }: ProcessStatus): PeerStatus {
@@ -132,7 +135,8 @@ export class HostStatus {
   }
 
   #uncopied({ name, backend }: Space, { state }: PeerStatus): string | undefined {
-    return backend && state === "ready" ? describeUncopied(name, backend, this.#directory.root) : undefined;
+    if (backend === undefined || state !== "ready") return undefined;
+    return describeUncopied(name, backend, this.#directory.root, this.#splits.copiedThrough(backend));
   }
 }
 
@@ -156,7 +160,8 @@ function troubleOf({ state, links }: PeerStatus): string | undefined {
   const refusal = links.find(({ trouble }) => trouble?.code === "YARROW_CREDENTIAL_REFUSED")?.trouble;
   if (state !== "joining") return refusal && `it is not replicating, because its links are refused: ${refusal.detail}`;
   const cause = links.find(({ trouble }) => trouble !== undefined)?.trouble?.detail;
-  return cause === undefined ? undefined : `no peer can be reached for the initial sync: ${cause}`;
+  const remedy = "to serve without its documents, run `yarrow link skip-sync`";
+  return cause === undefined ? undefined : `no peer can be reached for the initial sync: ${cause}; ${remedy}`;
 }
 
 function summarize(name: string, space: Space | "away", status: PeerStatus | undefined): SpaceStatus {

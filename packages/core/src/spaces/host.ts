@@ -45,7 +45,7 @@ import { createHostPeer } from "./host-peer.ts";
 import { HostStatus } from "./host-status.ts";
 import { createHostedFrontend } from "./hosted-frontend.ts";
 import { createBridgeRouter, createHttpRouter } from "./http-router.ts";
-import { describeUncopied, eraseWithOldCopy, followErasure } from "./old-copies.ts";
+import { describeUncopied, eraseOldCopy, eraseWithOldCopy, followErasure } from "./old-copies.ts";
 import { Readiness } from "./readiness.ts";
 import { shareKey } from "./share-key.ts";
 import { Siblings } from "./siblings.ts";
@@ -54,6 +54,7 @@ import { Space } from "./space.ts";
 import type { Accepting, SpacePlan } from "./space.ts";
 import { SpaceSet } from "./space-set.ts";
 import type { Plans } from "./space-set.ts";
+import { Splits } from "./splits.ts";
 
 export interface HostParts extends FrontendParts {
   readonly options: FrontendParts["options"] & {
@@ -85,6 +86,8 @@ export interface HostParts extends FrontendParts {
 /** The events of spaces that the host passes on. */
 const FORWARDED = ["fact", "session-opened", "session-closed", "stateless", "conflict"] as const;
 
+const NO_LONGER_LISTED = "a space is no longer listed, so its names are refused; list it again to serve them";
+
 export class Host {
   readonly directory: Directory = new Directory();
   readonly counters: Counters = createCounters();
@@ -96,7 +99,8 @@ export class Host {
   readonly #parts: HostParts;
   readonly #problems: Problems;
   readonly #sockets = new SocketRouter(this.directory);
-  readonly #status = new HostStatus(this.directory);
+  readonly #splits: Splits;
+  readonly #status: HostStatus;
   readonly #siblings = new Siblings(this.directory);
   readonly #rootNames = new ServedNames();
   readonly #spaces: SpaceSet;
@@ -117,6 +121,8 @@ export class Host {
     this.#parts = parts;
     this.#early = new EarlyRequests(options.delays.earlyRequestMs);
     this.#problems = new Problems(log);
+    this.#splits = new Splits(directory, options.folder, log);
+    this.#status = new HostStatus(directory, this.#splits);
     this.listeners = new PeerListeners(log);
     this.readiness = new Readiness(directory, options, options.config.catchUpMs);
     const isKnown = (name: string): boolean => directory.find(name)?.isKnown(name) ?? true;
@@ -148,11 +154,12 @@ export class Host {
 
   /** Errors: YARROW_LISTEN_FAILED, and those of opening the root set. */
   async start(plans: Plans): Promise<void> {
-    this.#rootNames.exclude([...plans.keys()]);
+    this.#rootNames.exclude([...plans.keys()], this.#splits.former(plans));
     const accepting: Accepting = (backend) => {
       if (backend === undefined) return this.#stopAccepting();
       this.directory.root = backend;
       this.#forwardEvents(backend.peer);
+      backend.peer.on("fact", (fact) => this.#splits.observeRoot(fact));
     };
     this.#root = await this.#parts.startRoot?.(this.#hosting(undefined, accepting));
     this.#root?.on("failed", (error) => this.#fail(error));
@@ -170,6 +177,7 @@ export class Host {
 
   setSpaces(plans: Plans): Promise<void> {
     this.readiness.settle();
+    this.#splits.check();
     return this.#spaces.apply(plans);
   }
 
@@ -229,6 +237,7 @@ export class Host {
   }
 
   async #shutDown<Event extends "closed" | "failed">(event: Event, value: InternalEvents[Event]): Promise<void> {
+    if (event === "closed") this.#splits.check();
     // Handlers read through the host, so it must still be open while they get their last events.
     const draining = event === "closed" ? this.directory.running().flatMap(({ drain }) => drain() ?? []) : [];
     if (draining.length > 0) await Promise.all(draining);
@@ -266,9 +275,15 @@ export class Host {
   }
 
   #listed(): void {
+    const { directory } = this;
     const before = JSON.stringify(this.#rootNames.scope);
-    this.#rootNames.exclude([...this.directory.listed.keys()]);
-    if (JSON.stringify(this.#rootNames.scope) !== before) this.directory.root?.namesChanged();
+    const former = directory.root === undefined ? [] : this.#splits.former(directory.listed);
+    for (const space of former.filter((name) => !directory.former.has(name)))
+      this.#parts.options.log({ level: "warn", message: NO_LONGER_LISTED, fields: { space } });
+    directory.former = new Set(former);
+    this.#rootNames.exclude([...directory.listed.keys()], former);
+    if (JSON.stringify(this.#rootNames.scope) !== before) directory.root?.namesChanged();
+    this.#splits.check();
     this.#sockets.closeMisplaced();
   }
 
@@ -278,6 +293,7 @@ export class Host {
       plan,
       log: this.#parts.options.log,
       hosting: (accepting) => this.#hosting(name, accepting),
+      awaitsCopy: () => this.#splits.holdsBack(space),
       changed: () => {
         if (space.backend !== undefined) this.#started(name, space.backend);
         this.listeners.emit("space", { name, running: space.backend !== undefined });
@@ -299,7 +315,8 @@ export class Host {
       if (fact.kind === "erased" && root !== undefined && backend.sources.names.has(fact.name))
         void followErasure(fact.name, backend, root, log);
     });
-    const uncopied = describeUncopied(space, backend, this.directory.root);
+    this.#splits.check();
+    const uncopied = describeUncopied(space, backend, this.directory.root, this.#splits.copiedThrough(backend));
     if (uncopied !== undefined) log({ level: "warn", message: uncopied, fields: { space } });
   }
 
@@ -332,6 +349,7 @@ export class Host {
       sessionClosed: (id) => this.#sockets.forget(id),
       eraseWithOldCopy: async (document, how) => {
         const { root } = this.directory;
+        if (root !== undefined && this.directory.isFormer(document)) return eraseOldCopy(document, how, root);
         const own = name === undefined ? undefined : this.directory.find(document);
         return own && root && eraseWithOldCopy(document, how, own, root);
       },
@@ -339,6 +357,7 @@ export class Host {
       prepareFolder: (folder) => {
         if (name !== undefined && options.key === undefined) shareKey(options.folder, folder, options.log);
       },
+      built: (backend, revocations) => this.#splits.add(name, backend, revocations),
       createFrontend: (backend) =>
         createHostedFrontend({
           host: this.frontend,

@@ -4,7 +4,7 @@ import { YarrowError } from "@yarrow/protocol";
 import { answerJson, answerPlainly, targetOf } from "../base/network/http-messages.ts";
 import { OPERATIONS } from "../scopes/operations.ts";
 import type { Operation } from "../scopes/operations.ts";
-import { spaceOf } from "../scopes/space-name.ts";
+import { spaceOf, UNLISTED } from "../scopes/space-name.ts";
 import type { BridgeUpgrade } from "../http/control-server.ts";
 import { errorBody } from "../http/error-reply.ts";
 import type { SourceRouter } from "../http/respond.ts";
@@ -50,6 +50,9 @@ export function createHttpRouter({ directory, process, started, audience, within
   };
   const select = (operation: Operation, { name, prefix = "" }: Scope, spaces: readonly string[]): Sources => {
     const space = onlySpace(within, spaces);
+    const mayReachOld = audience === "operator" && (space ?? UNLISTED) === UNLISTED;
+    const old = mayReachOld ? directory.ofOldCopies(operation, name ?? prefix) : undefined;
+    if (old !== undefined) return old.sources;
     switch (operation.scope) {
       case "name":
       case "token":
@@ -68,7 +71,8 @@ export function createHttpRouter({ directory, process, started, audience, within
         return directory.ofPrefix(prefix, space, audience).sources;
     }
   };
-  return { log: process.log, started, select, selectHost, lists: (space) => directory.listed.has(space) };
+  const lists = (space: string): boolean => directory.listed.has(space) || directory.former.has(space);
+  return { log: process.log, started, select, selectHost, lists };
 }
 
 /** A bridge runs for one space, which it names with `?space=`, or for the root set. */

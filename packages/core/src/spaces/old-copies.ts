@@ -52,6 +52,12 @@ export async function eraseWithOldCopy(
   };
 }
 
+/** Erases the copy of a document whose space is no longer listed. Its row, if any, belongs to the space. */
+export async function eraseOldCopy(name: string, options: EraseOptions, root: Side): Promise<EraseReport> {
+  const was = await root.erasures.erase(name, options.expects);
+  return { was, ...(await root.finishErasure(name, options)) };
+}
+
 /** Applies an erasure that has reached the space from any peer. Never rejects. */
 export async function followErasure(
   name: string,
@@ -68,12 +74,26 @@ export async function followErasure(
   }
 }
 
-/** Describes a split that lacks its copy, which would look like data loss. Only the first old document is checked. */
-export function describeUncopied(name: string, space: PeerBackend, root: PeerBackend | undefined): string | undefined {
-  const first = root?.firstStored(`${name}/`);
+/**
+ * Describes a split that lacks its copy, which would look like data loss. Only the first old document is checked, or the
+ * first after `copiedThrough`.
+ */
+export function describeUncopied(
+  name: string,
+  space: PeerBackend,
+  root: PeerBackend | undefined,
+  copiedThrough: string | undefined,
+): string | undefined {
+  const first = root && firstStored(root, `${name}/`, copiedThrough);
   if (first === undefined || space.isKnown(first)) return undefined;
   const copy = `bash -o pipefail -c 'yarrow export - --prefix ${name}/ | yarrow import -'`;
-  return `documents from before ${name} became a space are hidden until you copy them into it: \`${copy}\``;
+  return `documents from before ${name} became a space, such as ${first}, are hidden until you copy them into it: \`${copy}\``;
+}
+
+/** The first existing document with this prefix, even a hidden one. */
+export function firstStored({ sources }: PeerBackend, prefix: string, after?: string): string | undefined {
+  const { store } = sources.kernel;
+  return store.syncs.peek(() => store.listDocuments({ prefix, after, limit: 1, include: "alive" }))[0]?.name;
 }
 
 async function carryErasure(name: string, from: Side, to: Side): Promise<void> {

@@ -37,6 +37,8 @@ export interface SpaceParts {
   readonly hosting: (accepting: Accepting) => Hosting;
   /** Called when `backend` has changed. */
   readonly changed: () => void;
+  /** Whether the space is new, and lacks documents that the root set has under its prefix. */
+  readonly awaitsCopy: () => boolean;
   readonly log: (line: LogLine) => void;
 }
 
@@ -60,7 +62,11 @@ export class Space {
 
   /** Whether clients are refused. */
   get closed(): boolean {
-    return this.#plan.closed || this.backend?.lacksLogin() === true;
+    return this.#plan.closed || this.backend?.lacksLogin() === true || this.#parts.awaitsCopy();
+  }
+
+  get isListedAsClosed(): boolean {
+    return this.#plan.closed;
   }
 
   get role(): SpacePlan["role"] {

@@ -7,9 +7,11 @@ import { ERASURE_STEP } from "@yarrow/protocol";
 import { expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
 import { LONG } from "@yarrow/testing/rounds";
-import { exportStates } from "../../src/index.ts";
-import { startPeer, temporaryFolder, until } from "../peers.ts";
-import { namesOf, put, textOf, updateOf } from "./hosts.ts";
+import { createApplicationKey } from "../../src/auth/application-key.ts";
+import { authorizeByToken, exportStates } from "../../src/index.ts";
+import { signJwt } from "../integration/application.ts";
+import { settle, startPeer, temporaryFolder, until } from "../peers.ts";
+import { anyUser, ask, namesOf, put, refusalOf, textOf, updateOf } from "./hosts.ts";
 
 async function startUnsplit(texts, options = {}) {
   const data = temporaryFolder();
@@ -127,4 +129,130 @@ it("[SPC18] bridge sessions, change feeds and consumers of a prefix do not outli
   staying.send(Uint8Array.of(0, 0, 1, 0));
   staying.send(Uint8Array.of(0, 1, update.length, ...update));
   expect((await ofAll).value).toMatchObject({ name: "outside" });
+});
+
+const WITH_LOGIN = { cluster: "acme", keepUnlisted: true, authorize: anyUser };
+const read = async (host, name, token) => (await ask(host.url, "GET", `/documents/${name}`, { token })).status;
+
+it("[MOV1400] a new space is closed until it has every old document, also across a restart, and then stays open", async () => {
+  const { data, host, copy } = await startUnsplit({ "shop/a": "1", "shop/b": "2", "shop/gone": "3" }, WITH_LOGIN);
+  await host.delete("shop/gone");
+  await host.setSpaces({ shop: {}, fresh: {} });
+  expect([await read(host, "shop/a"), await read(host, "fresh/a")]).toEqual([503, 404]);
+  expect(await refusalOf(`${host.url}/shop/a?token=ann`)).toMatch(/^1013 space shop is closed/);
+  expect((await ask(host.url, "GET", "/readyz")).status).toBe(200);
+  await copy(({ name }) => name === "shop/a");
+  await host.close();
+
+  const again = await startPeer({ data, ...WITH_LOGIN, spaces: { shop: {} } });
+  expect(await read(again, "shop/b")).toBe(503);
+  expect(again.status().problems).toContainEqual(
+    expect.objectContaining({ detail: expect.stringContaining("shop/b") }),
+  );
+  await again.erase("shop/b");
+  expect(await read(again, "shop/a")).toBe(200);
+
+  const site = await startPeer({ cluster: "acme", peers: [again.url] });
+  await put(site, "shop/0-late", "written without the setting");
+  await until(() => again.status().problems.some(({ detail }) => detail.includes("shop/0-late")));
+  expect(await read(again, "shop/a")).toBe(200);
+  await again.close();
+  expect(await read(await startPeer({ data, ...WITH_LOGIN, spaces: { shop: {} } }), "shop/a")).toBe(200);
+});
+
+it("[MOV1400] a space that has never opened gives its prefix back when it leaves the list", async () => {
+  const { host } = await startUnsplit({ "shop/a": "old" }, WITH_LOGIN);
+  await host.setSpaces({ shop: {} });
+  await host.setSpaces({});
+  expect(await read(host, "shop/a")).toBe(200);
+});
+
+it("[MOV1400] a space of a folder without marks is not closed over documents that were never copied", async () => {
+  const { data, host } = await startUnsplit({ "shop/a": "old" }, WITH_LOGIN);
+  await host.setSpaces({ shop: {} });
+  await host.close();
+  fs.rmSync(join(data, "splits"), { recursive: true });
+  expect(await read(await startPeer({ data, ...WITH_LOGIN, spaces: { shop: {} } }), "shop/a")).toBe(404);
+});
+
+it("[MOV1400] a new peer keeps an empty space closed over the old set that it receives, but not one with documents", async () => {
+  const { host } = await startUnsplit({ "shop/a": "old", "wiki/a": "old" }, WITH_LOGIN);
+  await host.setSpaces({ wiki: {} });
+  await put(host, "wiki/b", "new");
+  const fresh = await startPeer({ ...WITH_LOGIN, peers: [host.url], spaces: { shop: {}, wiki: {} } });
+  await fresh.ready();
+  expect([await read(fresh, "shop/a"), await read(fresh, "wiki/b")]).toEqual([503, 200]);
+});
+
+it("[MOV1400] a space opens by itself after a copy of more documents than one check covers", LONG, async () => {
+  const { data, host } = await startUnsplit({});
+  const records = Array.from({ length: 2_500 }, (_, at) => ({ name: `shop/${at}`, value: { at } }));
+  await host.writeRecords(records);
+  await host.setSpaces({ shop: {} });
+  await host.writeRecords(records);
+  await expect.poll(() => fs.readdirSync(join(data, "splits"))).toEqual(["shop.opened"]);
+});
+
+it("[MOV1401] the old set serves nothing of a space that has left the list, but the operator can list and erase it", async () => {
+  const { data, host, copy, oldStates } = await startUnsplit(
+    { "shop/a": "secret", "shop/b": "secret", outside: "kept" },
+    WITH_LOGIN,
+  );
+  await host.setSpaces({ shop: {} });
+  await copy();
+  await host.setSpaces({});
+  await host.close();
+  fs.rmSync(join(data, "spaces"), { recursive: true });
+  const again = await startPeer({ data, ...WITH_LOGIN, spaces: {} });
+
+  const answers = await Promise.all([
+    ask(again.url, "GET", "/documents/shop/a"),
+    ask(again.url, "GET", "/documents/shop/a?space=_unlisted"),
+    ask(again.url, "GET", "/documents?prefix=shop/"),
+    ask(again.url, "GET", "/documents?prefix=shop/&space=_unlisted"),
+    ask(again.url, "POST", "/erase/shop/a"),
+  ]);
+  expect(answers.map(({ json }) => json.code)).toEqual(
+    answers.map(() => expect.stringMatching(/^YARROW_SPACE_(UNKNOWN|MISMATCH)$/)),
+  );
+  for (const path of ["/documents", "/documents?prefix=shop", "/search?q=secret"])
+    expect(await ask(again.url, "GET", path)).toMatchObject({
+      status: 200,
+      text: expect.not.stringContaining("shop/"),
+    });
+  expect(await refusalOf(`${again.url}/shop/a?token=ann`)).toMatch(/^4421 /);
+  await expect(put(again, "shop/a", "lost")).rejects.toMatchObject({ hint: expect.stringContaining("list it") });
+
+  expect(namesOf(again, { prefix: "shop/" })).toEqual(["shop/a", "shop/b"]);
+  expect(await again.erase("shop/a")).toMatchObject({ was: "alive" });
+  expect((await ask(data, "POST", "/erase/shop/b")).json).toMatchObject({ was: "alive" });
+  expect(oldStates().map(({ state }) => state.incarnation)).toEqual([ERASURE_STEP, ERASURE_STEP]);
+  expect(await read(again, "outside")).toBe(200);
+});
+
+it("[MOV1402] the old set's revocations hold at a peer that has only the space, and are repeated once", async () => {
+  const key = createApplicationKey();
+  const login = () => ({ cluster: "acme", authorize: authorizeByToken({ issuers: [{ keys: [key.publicKey] }] }) });
+  const users = ["ann", "bob", "cy", "dee"];
+  const tokens = await Promise.all(users.map((user) => signJwt(key, user)));
+  const before = Date.now() + 5_000;
+  const { data, host, copy } = await startUnsplit({ "shop/a": "text" }, login());
+  await host.revoke({ user: "ann", prefix: "wiki/", before });
+  await host.revoke({ user: "bob", prefix: "shop/", before });
+  await host.revoke({ user: "cy", before });
+  await host.setSpaces({ shop: {} });
+  await copy();
+  const moved = await startPeer({ ...login(), spaces: { shop: { peer: host.url } } });
+  const statuses = () => Promise.all(tokens.map((token) => read(moved, "shop/a", token)));
+  await expect.poll(statuses).toEqual([200, 401, 401, 200]);
+
+  const site = await startPeer({ cluster: "acme", peers: [host.url] });
+  await site.revoke({ user: "dee", name: "shop/a", before });
+  await until(async () => (await statuses())[3] === 401);
+
+  const { root } = host.space("shop").status();
+  await host.close();
+  const again = await startPeer({ data, ...login(), spaces: { shop: {} } });
+  await settle(again);
+  expect(again.space("shop").status().root).toBe(root);
 });

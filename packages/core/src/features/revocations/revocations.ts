@@ -29,7 +29,7 @@ import { RECORDS_ROOT, checkRevocation, dayOf, isPermanent, readRecords, without
 import { RevocationCopy } from "./revocation-copy.ts";
 import type { Copied } from "./revocation-copy.ts";
 
-interface RevocationsParts extends Pick<Kernel, "store" | "reader" | "log" | "writer" | "names"> {
+interface RevocationsParts extends Pick<Kernel, "store" | "reader" | "log" | "writer" | "names" | "isFollower"> {
   /** Undefined if authentication is off. The peer can still write records for the others. */
   readonly authentication: Authentication | undefined;
 }
@@ -41,6 +41,12 @@ interface Position {
   readonly clocks: Map<number, number>;
   /** Counted only for the documents of this peer. */
   readonly quota: Quota;
+}
+
+interface Inherited {
+  readonly entries: readonly Copied[];
+  readonly compared: number;
+  readonly missing: readonly Copied[];
 }
 
 interface Queued {
@@ -63,6 +69,11 @@ export class Revocations {
   readonly #old = new RevocationList({ sparesUndated: true });
   readonly #copy: RevocationCopy;
   readonly #positions = new Map<string, Position>();
+  /** The records in force, with their documents. It only grows, until a daily read replaces it. */
+  #entries: Copied[] = [];
+  /** See {@link inherit}: how many of another replica's entries have been compared, and those that were missing. */
+  #inherited: Inherited = { entries: [], compared: 0, missing: [] };
+  #isInheriting = false;
   /** On a slow disk, a fact arrives both before and after the sync. */
   readonly #observed = new WeakSet<Fact>();
   /** The requests that wait for the next write, by the name of the document that gets their records. */
@@ -110,11 +121,29 @@ export class Revocations {
     const text = record.name ?? record.prefix ?? "";
     // The record would not reach the peers that serve these names.
     if (names.excludes(text) || this.#confine(record) === undefined) throw names.refusal(text);
-    const { store } = this.#parts;
-    const name = REVOCATIONS_PREFIX + dayOf(Date.now()) + (record.by === undefined ? "/" : USERS) + store.readPeerId();
-    const token = await this.#write(name, record);
+    const token = await this.#write(this.#ownDocument(dayOf(Date.now()), record), record);
     await Promise.all([this.#applied, this.#copy.written]);
     return token;
+  }
+
+  /**
+   * Repeats the records of the replica that has held this space's names before. Each keeps its day, and so expires as it
+   * would there. Returns true if none is missing. Call it again otherwise, because a follower or a full disk cannot write.
+   */
+  inherit(old: Revocations): boolean {
+    if (this.#isInheriting) return false;
+    const entries = old.#entries;
+    const { compared, missing } = this.#inherited.entries === entries ? this.#inherited : { compared: 0, missing: [] };
+    const lacking = this.#lacking([...missing, ...entries.slice(compared)]);
+    this.#inherited = { entries, compared: entries.length, missing: lacking };
+    if (lacking.length === 0) return true;
+    if (this.#parts.isFollower() || this.#parts.store.full) return false;
+    this.#isInheriting = true;
+    const writes = lacking.map(([document, record]) =>
+      this.#write(this.#ownDocument(document.split("/")[0]!, record), record),
+    );
+    void Promise.allSettled(writes).then(() => (this.#isInheriting = false));
+    return false;
   }
 
   close(): Promise<void> {
@@ -122,6 +151,27 @@ export class Revocations {
     this.#passes?.close();
     for (const list of [this.#recent, this.#old]) this.#parts.authentication?.authorizer.revocations.delete(list);
     return this.#copy.written;
+  }
+
+  #ownDocument(day: string, record: Revocation): string {
+    return REVOCATIONS_PREFIX + day + (isPermanent(record) ? "/" : USERS) + this.#parts.store.readPeerId();
+  }
+
+  /** The entries that apply to this space and that it does not have, confined to its names. */
+  #lacking(entries: readonly Copied[]): Copied[] {
+    const oldestDay = oldestRecentDay();
+    const wanted = new Map<string, Copied>();
+    for (const [document, record] of entries.filter((entry) => isInForce(entry, oldestDay))) {
+      const confined = this.#confine(record);
+      if (confined !== undefined) wanted.set(keyOf(confined), [document, confined]);
+    }
+    if (wanted.size === 0) return [];
+    const times = new Set(wanted.values().map(([, { before }]) => before));
+    for (const [, record] of this.#entries) {
+      const confined = times.has(record.before) ? this.#confine(record) : undefined;
+      if (confined !== undefined) wanted.delete(keyOf(confined));
+    }
+    return [...wanted.values()];
   }
 
   async #write(name: string, record: Revocation): Promise<string> {
@@ -175,6 +225,7 @@ export class Revocations {
     for (const { name } of rows.filter((row) => isExpired(row.name) && row.name.endsWith(store.readPeerId())))
       writer.delete({ by: "peer", name }).catch(() => undefined);
     this.#recent.clear();
+    this.#entries = this.#entries.filter(([document]) => document < fromDay);
     this.#positions.clear();
     const wanted = rows.filter(({ name }) => name > REVOCATIONS_PREFIX + fromDay && !isExpired(name));
     const stored = wanted.flatMap((row) => this.#read(row));
@@ -228,6 +279,7 @@ export class Revocations {
     const confine = (some: readonly Copied[]): Revocation[] => some.flatMap(([, one]) => this.#confine(one) ?? []);
     const recent = confine(entries.filter(([document]) => document >= oldestDay));
     const old = withoutSuperseded(confine(entries.filter(([document]) => document < oldestDay)).filter(isPermanent));
+    for (const entry of entries) if (isInForce(entry, oldestDay)) this.#entries.push(entry);
     for (const record of recent) this.#recent.add(record);
     for (const record of old) this.#old.add(record);
     return [...recent, ...old];
@@ -266,6 +318,14 @@ export class Revocations {
     const earlier = this.#applied;
     this.#applied = applied.then(() => earlier);
   }
+}
+
+function isInForce([document, record]: Copied, oldestDay: string): boolean {
+  return document >= oldestDay || isPermanent(record);
+}
+
+function keyOf({ user, name, prefix, before, by, within }: Revocation): string {
+  return JSON.stringify([user, name, prefix, before, by, within]);
 }
 
 function oldestRecentDay(): string {
