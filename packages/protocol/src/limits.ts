@@ -27,6 +27,12 @@ export const LINK_FRAME_BYTES_MAX = 1 * MIB;
  */
 export const BROADCAST_STATE_BYTES_MAX = 16 * 1024;
 
+/**
+ * The other peers whose recent changes a broadcast can name. Beyond it, only those peers can find what a hanging link has
+ * joined. Higher: each keystroke in a document with that many sites costs two more bytes for each.
+ */
+export const APPLIED_TAGS_MAX = 32;
+
 /** Size of a reassembled message: one whole document and its metadata. */
 export const LINK_MESSAGE_BYTES_MAX = DOCUMENT_BYTES_MAX + 4 * MIB;
 

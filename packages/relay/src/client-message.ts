@@ -25,6 +25,8 @@ export const MESSAGE_QUERY_AWARENESS = 3;
 /** Sent alone by Yarrow's client; see `wire/codes.ts` there. */
 const MESSAGE_SYNCED_BEFORE = 119;
 export const MESSAGE_REFUSAL = 118;
+/** Follows an update of Yarrow's client in the same frame. */
+const MESSAGE_APPLIED = 115;
 
 /** The Yjs encodings of an empty state vector and an empty update. */
 const NO_CLOCKS = Uint8Array.of(0);
@@ -34,6 +36,8 @@ export type ClientMessage =
   | { readonly type: "sync-step-1"; readonly stateVector: Uint8Array }
   /** `answer` marks a SyncStep2, which a client sends in reply to SyncStep1 even if it has no changes. */
   | { readonly type: "update"; readonly update: Uint8Array; readonly answer: boolean }
+  /** The position of the last change that the client had applied when it made the frame's update. */
+  | { readonly type: "applied"; readonly position: number }
   | { readonly type: "awareness"; readonly states: readonly DecodedState[] }
   | { readonly type: "query-awareness" }
   | { readonly type: "synced-before" }
@@ -86,6 +90,8 @@ function decodeMessage(
       return { type: "awareness", states: readPresence(reader, config, knows, isEcho) };
     case MESSAGE_QUERY_AWARENESS:
       return { type: "query-awareness" };
+    case MESSAGE_APPLIED:
+      return unlessInvalid(() => ({ type: "applied", position: reader.varUint() }));
     case MESSAGE_SYNCED_BEFORE:
       return reader.remaining === 0 ? { type: "synced-before" } : undefined;
     case MESSAGE_REFUSAL:

@@ -26,6 +26,11 @@ export interface RelayConfig {
   /** The longest of those intervals. */
   readonly editsIntervalMsMax: number;
 
+  /** The shortest time between two pings that a stock provider gets ahead of changes. */
+  readonly probeIntervalMs: number;
+  /** The pings of one document. In a crowd, each provider gets them less often. */
+  readonly probesPerSecond: number;
+
   /** Minimum interval, per document, between requests for the whole state of sessions that a rule has refused. */
   readonly refusedTurnMs: number;
   /** After this many such requests without an edit of its own, a refused session counts as idle. */
@@ -121,6 +126,9 @@ export const RELAY_DEFAULTS: RelayConfig = {
 
   editsCrowd: 200,
   editsIntervalMsMax: 40,
+
+  probeIntervalMs: 1_000,
+  probesPerSecond: 4,
 
   refusedTurnMs: 100,
   refusedTriesMax: 5,

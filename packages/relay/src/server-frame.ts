@@ -26,8 +26,10 @@ export function syncStep2Frame(update: Uint8Array): Uint8Array {
   return syncFrame(messageYjsSyncStep2, update);
 }
 
-export function updateFrame(update: Uint8Array): Uint8Array {
-  return syncFrame(messageYjsUpdate, update);
+/** Yarrow's client also gets the document's position in the log, and returns it with its edits. */
+export function updateFrame(update: Uint8Array, position?: number): Uint8Array {
+  if (position === undefined) return syncFrame(messageYjsUpdate, update);
+  return buildBinaryFrame(varUints(MESSAGE_SYNC, messageYjsUpdate, update.length), update, varUints(position));
 }
 
 export function presenceFrame(states: readonly PresenceState[]): Uint8Array {
@@ -58,9 +60,9 @@ export function refusalFrame(reason = ""): Uint8Array {
   return textFrame(MESSAGE_REFUSAL, reason);
 }
 
-/** Tells Yarrow's client to which incarnation the following content belongs. */
-export function incarnationFrame(incarnation: Incarnation): Uint8Array {
-  return buildBinaryFrame(varUints(MESSAGE_INCARNATION, incarnation), new Uint8Array());
+/** Tells Yarrow's client to which incarnation the following content belongs, and the position of an answer. */
+export function incarnationFrame(incarnation: Incarnation, ...position: [] | [number]): Uint8Array {
+  return buildBinaryFrame(varUints(MESSAGE_INCARNATION, incarnation, ...position));
 }
 
 /** An auth message of subtype 1, which says that the client may write. y-websocket ignores it. */

@@ -4,7 +4,7 @@
  */
 import type { SubscriberId } from "@yarrow/replica";
 
-export type SessionEffect = SessionSend | SessionSendTimed | SessionSaved | SessionClose;
+export type SessionEffect = SessionSend | SessionSendTimed | SessionProbe | SessionSaved | SessionClose;
 
 export interface SessionSend {
   readonly type: "session-send";
@@ -18,6 +18,14 @@ interface SessionSendTimed {
   readonly type: "session-send-timed";
   readonly session: SubscriberId;
   readonly frames: readonly Uint8Array[];
+}
+
+/** Pings sessions ahead of a change. A stream keeps its order, so what they send before the pong was made without it. */
+interface SessionProbe {
+  readonly type: "session-probe";
+  readonly sessions: readonly SubscriberId[];
+  /** The document's position in the log before that change. */
+  readonly position: number;
 }
 
 /** The result of some edits, for a session that wants acknowledgements. For other sessions, the echo serves as one. */

@@ -72,6 +72,10 @@ export interface SessionFrame {
   readonly type: "session-frame";
   readonly session: SubscriberId;
   readonly bytes: Uint8Array;
+  /** The position of the oldest `session-probe` that the client had not answered, if it answers pings at all. */
+  readonly probed?: number | undefined;
+  /** The shortest round trip of its connection, if one is known. */
+  readonly roundTripMs?: number | undefined;
 }
 
 export interface SessionClosed {

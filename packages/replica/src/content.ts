@@ -9,6 +9,7 @@ export { stripUndone } from "./document/updates/strip-undone.ts";
 export { findValues, readAppendedValues } from "./document/encoding/find-values.ts";
 export { isReservedName } from "./document/names/reserved-names.ts";
 export { applyParts, loadDoc } from "./document/values/load-doc.ts";
+export { isLate } from "./document/edits/unseen.ts";
 export { prepareSeed, seedUpdate } from "./document/edits/seed.ts";
 export { doWork } from "./work/do-work.ts";
 export { inferKind, nestedKind } from "./document/values/infer-kind.ts";

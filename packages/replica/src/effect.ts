@@ -55,6 +55,8 @@ export interface Answer {
   readonly incarnation: Incarnation;
   /** A Yjs update, encoding V1: all missing structs and the whole delete set. It is shared, so do not modify it. */
   readonly update: Uint8Array;
+  /** The document's position in the log. The update has no later content. */
+  readonly sequence: number;
 }
 
 /** New content of a document, committed in this batch, for all of its subscribers. */
@@ -64,6 +66,9 @@ export interface Deliver {
   readonly incarnation: Incarnation;
   /** One merged Yjs update, encoding V1, with everything that the batch added. */
   readonly update: Uint8Array;
+  /** The document's position in the log with this content, and before it. */
+  readonly sequence: number;
+  readonly previous: number;
   /** The subscribers whose edits it contains, each listed once. */
   readonly writers: readonly SubscriberId[];
   /**

@@ -27,6 +27,8 @@ export function perform(effect: Output, targets: Targets): void {
       return targets.sessions.send(effect.sessions, effect.frame);
     case "session-send-timed":
       return targets.sessions.sendTimed(effect.session, effect.frames);
+    case "session-probe":
+      return targets.sessions.probe(effect.sessions, effect.position);
     case "session-saved":
       return targets.sessions.saved(effect.session, effect.edits, effect.areSaved);
     case "session-close":

@@ -11,6 +11,7 @@ import { SESSION_FRAME_BYTES_MAX } from "../base/limits.ts";
 import { UPLOAD_SMALL_BYTES, uploads } from "../base/memory/upload-budget.ts";
 import type { Upload } from "../base/memory/upload-budget.ts";
 import { truncateReason } from "../base/network/web-sockets.ts";
+import type { Probes } from "./probes.ts";
 import { CLOSE_TRY_LATER } from "./rejections.ts";
 
 const CLOSE_ABNORMAL = 1006;
@@ -30,6 +31,8 @@ export class Channel extends EventEmitter {
   /** Bytes that wait for the connection's window. */
   writableLength = 0;
   readonly traffic: Traffic;
+  /** Those of the connection. A channel cannot be pinged, but its client's first message answers its acceptance. */
+  readonly probes: Probes;
   /** The user whose share of the upload budget this channel uses. */
   user = "";
   /** False for a stock provider over HTTP. */
@@ -40,13 +43,16 @@ export class Channel extends EventEmitter {
   #parts: Buffer[] | undefined = [];
   #partsBytes = 0;
   #upload: Upload | undefined;
+  /** Undefined once the client has sent something. */
+  #acceptedAt: number | undefined = performance.now();
 
-  constructor(id: number, name: string, multiplexer: Multiplexer, traffic: Traffic) {
+  constructor(id: number, name: string, multiplexer: Multiplexer, traffic: Traffic, probes: Probes) {
     super();
     this.#id = id;
     this.path = encodeURIComponent(name);
     this.#multiplexer = multiplexer;
     this.traffic = traffic;
+    this.probes = probes;
   }
 
   get bytesRead(): number {
@@ -60,6 +66,8 @@ export class Channel extends EventEmitter {
   /** Handles a fragment from the client. Returns false if it takes its message over the size limit. */
   receive(fragment: Uint8Array, isLast: boolean): boolean {
     if (this.#parts === undefined) return true;
+    if (this.#acceptedAt !== undefined) this.probes.answeredSince(this.#acceptedAt);
+    this.#acceptedAt = undefined;
     this.#partsBytes += fragment.length;
     if (this.#partsBytes > SESSION_FRAME_BYTES_MAX) {
       this.#discard();

@@ -104,7 +104,7 @@ export class HandOver {
       const kind = reader.byte() === 0 ? reader.byte() : undefined;
       if (kind !== SYNC_STEP_2 && kind !== SYNC_UPDATE) return;
       const update = reader.varBytes();
-      if (this.#session.marksAnswers && reader.remaining === 0) return;
+      if (this.#session.marksAnswers && (kind !== SYNC_STEP_2 || reader.remaining === 0)) return;
       if (this.#state === "asked for everything") this.#store(update);
       // The first byte counts the clients that have insertions.
       else if (kind === SYNC_STEP_2 && !update[0]) this.#check(update);

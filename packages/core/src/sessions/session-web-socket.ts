@@ -12,6 +12,7 @@ import type { Upload, UploadRefusal } from "../base/memory/upload-budget.ts";
 import { WebSocket } from "../base/network/ws-library.ts";
 import { FrameGate } from "./frame-gate.ts";
 import type { ReadMode } from "./frame-gate.ts";
+import { Probes } from "./probes.ts";
 import { CLOSE_TOO_LARGE, CLOSE_TRY_LATER } from "./rejections.ts";
 
 export class SessionWebSocket extends WebSocket {
@@ -27,6 +28,7 @@ export class SessionWebSocket extends WebSocket {
   committed: () => Promise<void> = nextTurn;
   /** Called with the size of each chunk that leaves a message incomplete. */
   arriving: ((bytes: number) => void) | undefined;
+  readonly probes: Probes = new Probes();
   #unreadAnswers = 0;
   #unreadBytes = 0;
   #gate: FrameGate | undefined;
@@ -44,6 +46,7 @@ export class SessionWebSocket extends WebSocket {
       this.#paceEnd();
     });
     this.on("message", () => this.#endUpload());
+    this.on("pong", (payload) => this.probes.ponged(payload));
     this.once("close", () => this.#upload?.release());
   }
 

@@ -29,6 +29,8 @@ export const MIGRATIONS: readonly Migration[] = [
   // A log segment may have `unseen`. Earlier rows stay valid, but a program without this version would take such a
   // segment for damage.
   { version: 2, run: () => "done" },
+  // Likewise for `sender` and `behind`.
+  { version: 3, run: () => "done" },
 ];
 
 /** The schema version that this release writes. */

@@ -1,14 +1,18 @@
 /**
- * Finds out what the sender of a late update had. A late update is any that does not come from a connected editor: a
- * returning tab's state, an import, an API write, or a difference after an outage. The log records what its sender
- * lacked, so that the search for conflicts knows which changes were concurrent.
+ * Finds out what the sender of a late update had. An update is late if its sender had not received a change that this
+ * replica had made a noticeable time earlier. The log records what its sender lacked, so that the search for conflicts
+ * knows which changes were concurrent.
+ *
+ * A returning tab's state, an import, an API write and a difference after an outage come with their sender's state. A
+ * keystroke only says how far its sender had followed the document; see `recent-changes.ts`.
  *
  * Invariants
  * 1. In doubt, a sender is taken to have had everything. A wrong claim would list a conflict between edits that followed
  *    each other.
- * 2. A late update is broadcast with the state of the peer that has merged it. Each receiver can then examine it against
- *    what that peer lacked, so it does not matter where several late updates first meet.
- * 3. A connected editor's update costs nothing here.
+ * 2. An update that has come with a state is broadcast with the state of the peer that has merged it. Each receiver can then
+ *    examine it against what that peer lacked, so it does not matter where several late updates first meet.
+ * 3. A sender that is behind can repeat a change that it lacks, or pass on one that it has by another way. The log keeps
+ *    the ids of those, also if nothing else in the update is new.
  */
 import type { BroadcastSegment, DocumentDifference } from "@yarrow/protocol";
 import { BROADCAST_STATE_BYTES_MAX, unlessInvalid } from "@yarrow/protocol";
@@ -18,15 +22,27 @@ import { scanUpdate } from "../document/encoding/scan-update.ts";
 import type { ScannedUpdate } from "../document/encoding/scan-update.ts";
 import { sharedClocks } from "../document/encoding/shared-decoding.ts";
 import { MERGED_LIMITS } from "../document/encoding/update-limits.ts";
+import { encodeSnapshot, unseenBy } from "../document/edits/unseen.ts";
 import { absorbedByEmpty } from "../document/lattice/absorb.ts";
+import type { Absorbed } from "../document/lattice/absorb.ts";
 import { decodeContribution, encodeClocksAndDeletes } from "../document/lattice/contribution.ts";
 import type { ClocksAndDeletes } from "../document/lattice/contribution.ts";
 import type { Lattice } from "../document/lattice/lattice.ts";
 import { isReservedName } from "../document/names/reserved-names.ts";
 import type { Basis, LinkId } from "../event.ts";
+import type { Behind, LogSegment } from "../store.ts";
 
 /** What a sender had besides its update. It is asked for only if that update is new, and after it was absorbed. */
 export type SenderHad = (update: ScannedUpdate) => ClocksAndDeletes;
+
+/** What is known about the sender of an update. */
+export interface SenderKnowledge {
+  /** See `LogSegment.sender`. */
+  readonly key?: number | undefined;
+  readonly had?: SenderHad | undefined;
+  /** Together with `had`, it says that the sender's updates after that position are part of its state. */
+  readonly behind?: Behind | undefined;
+}
 
 /** The links for which a document remembers that it has sent its summary. */
 const TOLD_LINKS_MAX = 16;
@@ -79,7 +95,28 @@ export class LateUpdates {
   }
 }
 
-export function stateOf({ stateVector, deletes }: Lattice): ClocksAndDeletes {
+/** What the log records of an absorbed update's sender. Undefined if it lacked nothing. */
+export function lacksOf(
+  { had, behind }: SenderKnowledge,
+  update: ScannedUpdate,
+  absorbed: Absorbed,
+  lattice: Lattice,
+): Pick<LogSegment, "unseen" | "behind"> | undefined {
+  const { accepted, remainder } = absorbed;
+  if (had !== undefined) {
+    if (accepted === undefined && behind === undefined) return undefined;
+    const unseen = unseenBy(had(update), absorbed.contribution, stateOf(lattice));
+    return unseen && (behind === undefined ? { unseen } : { unseen, behind });
+  }
+  if (behind === undefined) return undefined;
+  if (accepted === update.bytes) return { behind };
+  const isEmpty = update.sections.length === 0 && update.deletes.length === 0;
+  if (isEmpty || (accepted === undefined && remainder !== undefined)) return undefined;
+  // Invariant 3.
+  return { behind: { ...behind, repeated: encodeSnapshot(absorbed.contribution) } };
+}
+
+function stateOf({ stateVector, deletes }: Lattice): ClocksAndDeletes {
   return { clocks: stateVector, deletes };
 }
 

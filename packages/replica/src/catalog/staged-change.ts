@@ -8,7 +8,7 @@ import type { Broadcast, BroadcastSegment, Incarnation, YarrowError } from "@yar
 import type { Contribution } from "../document/lattice/contribution.ts";
 import type { Actor, LinkId, RequestId, SubscriberId } from "../event.ts";
 import type { Link } from "../links/link.ts";
-import type { LogSegment } from "../store.ts";
+import type { DocumentRow, LogSegment } from "../store.ts";
 import type { Entry, PendingSegment } from "./entry.ts";
 
 /** The outcome of one edit by a subscriber. */
@@ -39,6 +39,7 @@ export interface WrittenEdit {
 
 export class StagedChange {
   readonly entry: Entry;
+  readonly fromRow: DocumentRow | undefined;
   readonly fromIncarnation: Incarnation;
   readonly fromFenceIds: number;
   readonly #fromPending: readonly PendingSegment[];
@@ -64,6 +65,8 @@ export class StagedChange {
   imported = false;
   /** It begins with a document that this replica has created without a subscriber; see `step/creator.ts`. */
   created = false;
+  /** It may have content that another peer has written, and that has not come in that peer's numbered broadcast. */
+  isRelayed = false;
   /** A repair added content that will not be pushed to other peers. */
   unpushed = false;
   /** Updates to broadcast as this peer's own, in their original form. */
@@ -81,6 +84,7 @@ export class StagedChange {
 
   constructor(entry: Entry) {
     this.entry = entry;
+    this.fromRow = entry.row;
     this.fromIncarnation = entry.incarnation;
     this.fromFenceIds = entry.fence.size;
     this.#fromPending = entry.pending;

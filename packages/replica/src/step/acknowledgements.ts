@@ -120,7 +120,7 @@ export class Acknowledgements {
 
   /** `wrote` lists the subscribers that wait for copies of the change. */
   #show(
-    { entry, edits }: StagedChange,
+    { entry, edits, fromRow }: StagedChange,
     update: Uint8Array | undefined,
     deferred: readonly Deferral[],
     wrote: ReadonlyMap<SubscriberId, Wrote>,
@@ -128,7 +128,17 @@ export class Acknowledgements {
     const { name, incarnation } = entry;
     if (update !== undefined) {
       const writers = new Set(edits.filter(({ outcome }) => outcome !== "echo").map(({ subscriber }) => subscriber));
-      const deliver = { type: "deliver", name, incarnation, update, writers: [...writers] } as const;
+      const sequence = entry.row!.lastSequence;
+      const previous = fromRow?.lastSequence ?? 0;
+      const deliver = {
+        type: "deliver",
+        name,
+        incarnation,
+        update,
+        sequence,
+        previous,
+        writers: [...writers],
+      } as const;
       this.#parts.emit(deferred.length === 0 ? deliver : { ...deliver, deferred });
     }
     this.#acknowledge(entry, edits, wrote);

@@ -4,6 +4,7 @@ import type { Resumption } from "../anti-entropy/resumption.ts";
 import type { Catalog } from "../catalog/catalog.ts";
 import type { CommitOutcome } from "../catalog/commit.ts";
 import { commitChanges, isErasure } from "../catalog/commit.ts";
+import type { RecentChanges } from "../catalog/recent-changes.ts";
 import type { StagedChange } from "../catalog/staged-change.ts";
 import type { Compactor } from "../compaction/compactor.ts";
 import type { ReplicaConfig } from "../config.ts";
@@ -28,6 +29,7 @@ export interface CommitterParts {
   readonly config: ReplicaConfig;
   readonly tree: SetTree;
   readonly catalog: Catalog;
+  readonly recent: RecentChanges;
   readonly subscribers: Subscribers;
   readonly publisher: Publisher;
   readonly compactor: Compactor;
@@ -90,6 +92,7 @@ export class Committer {
   ): void {
     const { subscribers, publisher, compactor } = this.#parts;
     const { entry } = change;
+    this.#parts.recent.committed(change, now);
     subscribers.committed(change, now);
     for (const request of change.deletions) {
       this.#emit({ type: "deleted", request, existed: true, failure: undefined });

@@ -101,7 +101,7 @@ export class Importer {
     if (wasAlive && !isReservedName(entry.name)) staged.movedBy(event.by);
     catalog.joinFence(staged, reusedMarks(entry, contribution));
     // Like a difference from another peer, it may repeat the whole document and contain text that is already deleted.
-    const offered = content && catalog.offer(staged, content.scanned, "", "repair", "keep", { had: HAD_NOTHING });
+    const offered = content && catalog.offer(staged, content.scanned, "", "repair", "keep", {}, { had: HAD_NOTHING });
     if (offered !== undefined && offered.outcome !== "known") {
       const state = stateToBroadcast(entry, contribution.deletes);
       staged.publish.push({ principal: "", update: event.update, state });

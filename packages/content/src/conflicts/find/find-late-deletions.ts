@@ -4,9 +4,11 @@
  * Yjs moves a block by deleting and copying it, so the merged state has no trace of the user's deletion. Only a peer at
  * which the two met knows it: from its log if the deletion came first, and from the returning client's state otherwise.
  */
+import { isLate } from "@yarrow/replica/content";
 import * as Y from "yjs";
 import { judgeWords } from "../../merge/late-words.ts";
 import { difference, idSetOf, intersection, overlaps, rangesOf, union } from "../../model/id-sets.ts";
+import type { IdSet } from "../../model/id-sets.ts";
 import { itemsIn, itemsOf, offsetId, parentOf, typeIn } from "../../model/items.ts";
 import type { SharedType } from "../../model/items.ts";
 import { keyOf, unitsOf } from "../../model/units.ts";
@@ -17,6 +19,7 @@ import type { Arrival, Row } from "./arrivals.ts";
 import { CopiedText } from "./copied-text.ts";
 import type { OldCharacter } from "./copied-text.ts";
 import { describeReturned } from "./describe-returned.ts";
+import { isSameSender, namedBy } from "./late-side.ts";
 import type { Replay } from "./replay.ts";
 
 /** All deletions that a returning client had. */
@@ -33,13 +36,16 @@ interface Suspect {
   readonly deletionOf: (id: Y.ID, arrival: Arrival) => OldCharacter["deletion"];
 }
 
-/** Whether a new update has removed a block that lacked some of its text already. The replay need not be whole. */
-export function removesEditedBlock(replay: Replay, isNew: (row: Row) => boolean): boolean {
+/**
+ * Whether a new update has removed a block that lacked some of its text already, or has deleted what was gone. The replay
+ * need not be whole.
+ */
+export function mayHaveLateDeletions(replay: Replay, isNew: (row: Row) => boolean): boolean {
   const isEdited = (text: SharedType, { deleted }: Arrival): boolean =>
     difference(idSetOf([...itemsOf(text)]), deleted).clients.size > 0;
-  return lateArrivals(replay, isNew).some((removal) =>
-    blocksRemovedBy(replay.doc, removal).some((block) => textsIn(block).some((text) => isEdited(text, removal))),
-  );
+  const removesEditedBlock = (removal: Arrival): boolean =>
+    blocksRemovedBy(replay.doc, removal).some((block) => textsIn(block).some((text) => isEdited(text, removal)));
+  return lateArrivals(replay, isNew).some(removesEditedBlock) || heldDeletions(replay, isNew).length > 0;
 }
 
 /** The replay must have the whole log. */
@@ -50,7 +56,8 @@ export function findLateDeletions(
 ): StoredJoin[] {
   const suspects = [
     ...lateArrivals(replay, isNew).map((removal) => deletedBefore(replay, removal)),
-    ...sent.flatMap((deletions) => deletedAfter(replay, deletions)),
+    ...sent.flatMap(({ update, user }) => deletedAfter(replay, union(Y.decodeUpdate(update).ds), user)),
+    ...heldDeletions(replay, isNew).flatMap(({ ids, user }) => deletedAfter(replay, ids, user)),
   ];
   const returned = suspects.flatMap((suspect) => {
     if (suspect.blocks.length === 0) return [];
@@ -68,8 +75,24 @@ export function findLateDeletions(
 
 /** The new updates whose senders may have lacked deletions of this peer. */
 function lateArrivals({ arrivals }: Replay, isNew: (row: Row) => boolean): Arrival[] {
-  const isLate = ({ source, unseen }: Arrival["segment"]): boolean => source === "repair" || unseen !== undefined;
-  return arrivals.all.filter(({ row, segment, isFirst }) => !isFirst && isNew(row) && isLate(segment));
+  return arrivals.all.filter(
+    ({ row, segment, isFirst }) => !isFirst && isNew(row) && (segment.source === "repair" || isLate(segment)),
+  );
+}
+
+/** For each user with new late keystrokes, what those keystrokes have deleted although it was gone here. */
+function heldDeletions(replay: Replay, isNew: (row: Row) => boolean): { ids: IdSet; user: string }[] {
+  const held = lateArrivals(replay, isNew).filter(({ segment }) => segment.behind && !segment.unseen);
+  const byUser = Map.groupBy(held, ({ segment }) => `${segment.sender} ${segment.principal}`);
+  return [...byUser.values()].flatMap((own) => {
+    const first = own[0]!;
+    const { behind, principal: user } = first.segment;
+    const burst = replay.arrivals.all.filter(
+      (one) => isSameSender(one, first) && one.segment.principal === user && one.row.sequence! > behind!.position,
+    );
+    const ids = idSetOf(burst.flatMap((one) => rangesOf(difference(namedBy(one), one.deleted))));
+    return ids.clients.size === 0 ? [] : { ids, user };
+  });
 }
 
 function deletedBefore({ doc }: Replay, removal: Arrival): Suspect {
@@ -80,8 +103,7 @@ function deletedBefore({ doc }: Replay, removal: Arrival): Suspect {
   };
 }
 
-function deletedAfter({ doc, arrivals }: Replay, { update, user }: SentDeletions): Suspect[] {
-  const sent = union(Y.decodeUpdate(update).ds);
+function deletedAfter({ doc, arrivals }: Replay, sent: IdSet, user: string): Suspect[] {
   return arrivals.all
     .filter(({ isFirst, deleted }) => !isFirst && overlaps(deleted, sent))
     .map((removal) => ({

@@ -49,6 +49,18 @@ export function readLog(
   return { snapshot: start === undefined ? [] : [start.update!], rows };
 }
 
+/** The last position that every sender of a late update in the rows after `after` had reached. */
+export function positionOfLateSenders(
+  store: Store,
+  document: Parameters<typeof readRows>[1],
+  after: ArrivalSequence,
+): ArrivalSequence {
+  let position = after;
+  for (const { segments = [] } of readRows(store, document, after))
+    for (const { behind } of segments) if (behind?.isLate) position = Math.min(position, behind.position);
+  return position;
+}
+
 /**
  * All that this peer still has of a document, also under its former names. Unlike the latest snapshot, it has the
  * blocks that were removed within the history window.
