@@ -203,8 +203,8 @@ test("the first invitation makes a folder one that older releases refuse", async
   const { peer, data } = await serve("members");
   const schema = async (name) =>
     JSON.parse((await say(["backup", join(bench.folder, name), "--data", data, "--json"])).stdout).schema;
-  expect(await schema("before.backup")).toBe(2);
+  expect(await schema("before.backup")).toBe(3);
   await run(["invite", "--data", data, "--owner-key", join(bench.folder, "members.key")]);
-  expect(await schema("after.backup")).toBe(1002);
+  expect(await schema("after.backup")).toBe(1003);
   await peer.end();
 });

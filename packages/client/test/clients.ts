@@ -1,4 +1,4 @@
-/** Test helpers: clients that are closed after the test, and a TCP proxy that can be cut, frozen and slowed. */
+/** Test helpers: clients that are closed after the test, and a TCP proxy that can be cut, frozen, slowed and made to hang. */
 import { once } from "node:events";
 import { createServer as createHttpServer } from "node:http";
 import { connect as connectTcp, createServer } from "node:net";
@@ -70,6 +70,9 @@ export async function keptTexts(peer: Peer): Promise<string[]> {
   return Promise.all(kept.map(read));
 }
 
+/** The directions in which a line can hang. `up` leads to the peer. */
+export const HANGS = ["both", "up", "down"] as const;
+
 export class Wire {
   url = "";
   /** `down` refuses connections. `frozen` accepts them and forwards nothing. */
@@ -82,6 +85,8 @@ export class Wire {
   /** Decides how many bytes of a chunk are forwarded. Fewer than all cuts the connection. */
   allow: (bytes: number, toPeer: boolean) => number = (bytes) => bytes;
   readonly #sockets = new Set<Socket>();
+  /** For each direction that hangs, what it will deliver. */
+  readonly #held = new Map<"up" | "down", (() => void)[]>();
 
   static async to(peer: Pick<Peer, "url">): Promise<Wire> {
     const wire = new Wire();
@@ -100,6 +105,17 @@ export class Wire {
     for (const socket of this.#sockets) socket.destroy();
   }
 
+  /** Holds bytes and closes until `release`, as TCP does in a tunnel. */
+  hang(way: (typeof HANGS)[number] = "both"): void {
+    for (const one of way === "both" ? (["up", "down"] as const) : [way]) this.#held.getOrInsert(one, []);
+  }
+
+  release(): void {
+    const held = [...this.#held.values()].flat();
+    this.#held.clear();
+    for (const deliver of held) deliver();
+  }
+
   #accept(client: Socket, port: number): void {
     this.connections++;
     if (this.mode === "down") return void client.destroy();
@@ -111,11 +127,15 @@ export class Wire {
   #forward(from: Socket, to: Socket, toPeer: boolean): void {
     this.#sockets.add(from.setNoDelay());
     from.on("error", () => undefined);
-    from.on("close", () => {
+    const inOrder =
+      (deliver) =>
+      (...values) =>
+        this.#held.get(toPeer ? "up" : "down")?.push(() => deliver(...values)) ?? deliver(...values);
+    const close = () => {
       this.#sockets.delete(from);
       if (this.mode !== "frozen") to.end();
-    });
-    from.on("data", (chunk) => {
+    };
+    const forward = (chunk) => {
       if (this.mode === "frozen" || to.writableEnded) return;
       const line = toPeer ? /^[A-Z]+ \S+(?= HTTP\/1\.1\r\n)/.exec(chunk.toString("latin1")) : null;
       if (line) this.log.push(line[0]);
@@ -126,6 +146,7 @@ export class Wire {
       if (allowed === chunk.length) return;
       to.end();
       from.destroy();
-    });
+    };
+    from.on("close", inOrder(close)).on("data", inOrder(forward));
   }
 }

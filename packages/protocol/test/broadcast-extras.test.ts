@@ -30,3 +30,12 @@ it("[REL81] a state of a segment that does not exist is refused", () => {
   const bytes = Uint8Array.of(...encodeMessage(broadcast), 10, 1, broadcast.segments.length, 0);
   expect(() => decodeMessage(bytes)).toThrow("a state for segment");
 });
+
+it.each([
+  [{ tags: [] }, "0c00"],
+  [{ tags: [0xabcd, 1], base: 300 }, "0c02abcd00010dac02"],
+])("[CNF1002] a broadcast ends with the changes that its origin had applied (%j)", (applied, hex) => {
+  const encoded = encodeMessage({ ...broadcast, applied });
+  expect(toHex(encoded)).toBe(toHex(encodeMessage(broadcast)) + hex);
+  expect(decodeMessage(encoded)).toEqual({ ...broadcast, applied });
+});

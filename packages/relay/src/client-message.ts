@@ -91,7 +91,7 @@ function decodeMessage(
     case MESSAGE_QUERY_AWARENESS:
       return { type: "query-awareness" };
     case MESSAGE_APPLIED:
-      return unlessInvalid(() => ({ type: "applied", position: reader.varUint() }));
+      return decodeApplied(reader);
     case MESSAGE_SYNCED_BEFORE:
       return reader.remaining === 0 ? { type: "synced-before" } : undefined;
     case MESSAGE_REFUSAL:
@@ -114,6 +114,12 @@ function decodeSync(reader: FrameReader): ClientMessage | undefined {
     default:
       return undefined;
   }
+}
+
+/** It ends its frame. Anything else is an application's own message of that type. */
+function decodeApplied(reader: FrameReader): ClientMessage | undefined {
+  const position = unlessInvalid(() => reader.varUint());
+  return position === undefined || reader.remaining > 0 ? undefined : { type: "applied", position };
 }
 
 function bytesOr(nothing: Uint8Array, reader: FrameReader): Uint8Array {

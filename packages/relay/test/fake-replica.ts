@@ -9,6 +9,7 @@ import type { ReplicaPort } from "../src/index.ts";
 export class FakeReplica implements ReplicaPort {
   readonly documents = new Map<string, Y.Doc>();
   readonly #attached = new Map<SubscriberId, string>();
+  #sequence = 0;
   #scripted: Effect[] = [];
   #slowAnswers: Effect[] | undefined;
   readonly #denied = new Map<string, EvictReason>();
@@ -116,7 +117,9 @@ export class FakeReplica implements ReplicaPort {
     }
     for (const [name, { updates, writers }] of added) {
       const update = Y.mergeUpdates(updates);
-      effects.push({ type: "deliver", name, incarnation: 1, update, writers: [...writers] });
+      const previous = this.#sequence++;
+      const positions = { previous, sequence: this.#sequence };
+      effects.push({ type: "deliver", name, incarnation: 1, update, ...positions, writers: [...writers] });
       for (const subscriber of writers) effects.push({ type: "saved", subscriber, edits: 1 });
     }
     for (const { subscriber, name } of admitted) {
@@ -157,6 +160,7 @@ export class FakeReplica implements ReplicaPort {
       name,
       incarnation: 1,
       update: Y.encodeStateAsUpdate(document, stateVector),
+      sequence: this.#sequence,
     };
   }
 

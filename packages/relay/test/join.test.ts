@@ -140,8 +140,8 @@ describe("a browser that writes", () => {
 
     const effects = desk.frame(2, update(bytes));
 
-    expect(effects.types).toEqual(["session-send", "deliver"]);
-    expect(effects.all[0]).toMatchObject({ sessions: [1, 2, 3] });
+    expect(effects.types).toEqual(["session-probe", "session-send", "deliver"]);
+    expect(effects.all[1]).toMatchObject({ sessions: [1, 2, 3] });
     expect(effects.to(2)).toEqual([{ says: "update", bytes }]);
   });
 
@@ -152,7 +152,7 @@ describe("a browser that writes", () => {
       { type: "session-frame", session: 1, bytes: update(Y.encodeStateAsUpdate(written("a", 7))) },
       { type: "session-frame", session: 2, bytes: update(Y.encodeStateAsUpdate(written("b", 8))) },
     );
-    expect(effects.types).toEqual(["session-send", "deliver"]);
+    expect(effects.types).toEqual(["session-probe", "session-send", "deliver"]);
   });
 
   it("is the only session to get the echo of an update that contains nothing new", () => {

@@ -202,12 +202,14 @@ export class Faults {
     if (browser === undefined) return;
     const { place } = browser;
     const peer = browser.peer.place;
-    network.cut(place, peer);
-    network.cut(peer, place);
+    const up = [place, peer] as const;
+    const down = [peer, place] as const;
+    const ways = this.#random.pick([[up, down], [up, down], [up], [down]]);
+    for (const [from, to] of ways) network.cut(from, to);
+    // Otherwise the line only hangs, and delivers its frames later.
     if (this.#random.chance(0.5)) browser.connection?.break();
     this.#after(this.#random.exponential(15_000), () => {
-      network.heal(place, peer);
-      network.heal(peer, place);
+      for (const [from, to] of ways) network.heal(from, to);
     });
   }
 

@@ -89,19 +89,20 @@ describe.for([
     await expectWork(lasting);
   });
 
-  it("[STO411] a new peer starts from a database transfer", async () => {
+  it("[STO411] a new peer starts from a database transfer, unless its release is older", async () => {
     const [giver, receiver] = [await Site.create(cluster), await Site.create(cluster)];
     await giver.start(from, "--database-transfer");
     await write(giver, { name: "orders/1", value: { paid: true } });
     await receiver.start(to, "--database-transfer", "--ephemeral", "2m", "--peer", giver.url);
-    await receiver.logged("starting from a copy");
+    await receiver.logged(to === "current" ? "starting from a copy" : "another schema");
     await receiver.yarrow(...EQUAL);
     expect(await receiver.records("orders/")).toEqual({ "orders/1": { paid: true } });
-    expect(await receiver.yarrow("backup", join(bench.folder, `${to}.backup`))).toMatchObject({ schema: 1002 });
+    const schema = to === "current" ? 1003 : 1002;
+    expect(await receiver.yarrow("backup", join(bench.folder, `${to}.backup`))).toMatchObject({ schema });
   });
 });
 
-it("[HND25] a data folder is upgraded and rolled back, and keeps its records and settings", async () => {
+it("[HND25] a data folder is upgraded with its records and settings, and the previous release then refuses it", async () => {
   const site = await Site.create(cluster);
   await site.start("previous", "--history", "30d");
   await write(site, { name: "orders/1", value: { paid: true } });
@@ -111,9 +112,8 @@ it("[HND25] a data folder is upgraded and rolled back, and keeps its records and
   expect(await site.yarrow("status")).toMatchObject({ version: VERSION, problems: [] });
   await write(site, { name: "orders/2", value: { paid: false } });
   await site.stop();
-  await site.start("previous");
-  await site.logged("a setting was left out");
-  expect(await site.yarrow("status")).toMatchObject({ version: PREVIOUS.version, problems: [] });
+  await expect(site.start("previous")).rejects.toThrow("this release supports schemas up to 2");
+  await site.start("current");
   expect(await site.records("orders/")).toEqual({ "orders/1": { paid: true }, "orders/2": { paid: false } });
 });
 

@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import type { Browser } from "playwright-core";
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from "vitest";
@@ -39,6 +40,9 @@ const yarrow = (peer: string, ...words: string[]) =>
     "--data",
     join(data, peer),
   ]);
+
+/** Longer than the time for which a merge is not listed. */
+const HANG_MS = Number(process.env["TEST_HANG_MS"] ?? 2_500);
 
 async function signIn({ page }: Visitor, name: string, password = "yarrow") {
   await page.getByLabel("Name").fill(name);
@@ -350,6 +354,29 @@ test("[WEB391] two users who have changed one word choose between their words wi
     await soon(async () => [await user.text(), await conflictOf(user)]).toEqual(["Give 100", ""]);
   await Promise.all([open(ann, "Welcome"), open(ben, "Welcome")]);
 });
+
+test.for(["browser", "both", "down"] as const)(
+  "[CNF1001] a line that hangs (%s) ends in the same choice",
+  async (way) => {
+    const title = `Hanging ${way}`;
+    await press(ben, "New note");
+    await answer(ben, title);
+    await ben.append("Give 10");
+    await open(ann, title);
+    await soon(ann.text).toBe("Give 10");
+    const release = await ben.hang(way);
+    await ann.append("5");
+    await soon(() => status(ann)).toMatch(/^Saved/);
+    await sleep(HANG_MS);
+    await ben.append("0");
+    await release();
+    for (const user of [ann, ben]) await soon(() => conflictOf(user)).toMatch(/^Two people changed one word.*Ann: 105/);
+    await press(ann, "Ben: 100");
+    for (const user of [ann, ben])
+      await soon(async () => [await user.text(), await conflictOf(user)]).toEqual(["Give 100", ""]);
+    await Promise.all([open(ann, "Welcome"), open(ben, "Welcome")]);
+  },
+);
 
 test("two users edit together with cursors behind a proxy that refuses WebSockets and buffers responses", async () => {
   const users = await Promise.all([visit(browser, url, {}, "filtering"), visit(browser, url, {}, "filtering")]);

@@ -1,4 +1,4 @@
-/** A user in a browser profile of their own, with a network connection that a test can cut. */
+/** A user in a browser profile of their own, with a network connection that a test can cut, or make hang. */
 import { once } from "node:events";
 import { createServer, request as forward } from "node:http";
 import { connect } from "node:net";
@@ -11,6 +11,9 @@ export type Visitor = Awaited<ReturnType<typeof visit>>;
 
 /** A `filtering` proxy refuses WebSockets, and passes a response on only when it is complete. */
 type ProxyKind = "open" | "filtering";
+
+/** `up` leads to the peer. */
+type Way = "up" | "down" | "both";
 
 export async function visit(
   browser: Browser,
@@ -51,6 +54,13 @@ export async function visit(
       network.setCut(isOffline);
       await context.setOffline(isOffline);
     },
+    /** Open WebSockets deliver nothing in these directions until the returned function is called. */
+    async hang(way: Way | "browser") {
+      // Chromium's offline mode holds the messages of an open WebSocket, but answers its pings.
+      if (way === "browser") await context.setOffline(true);
+      else network.hang(way);
+      return () => (way === "browser" ? context.setOffline(false) : network.release());
+    },
     async close() {
       await context.close();
       network.close();
@@ -58,10 +68,11 @@ export async function visit(
   };
 }
 
-/** A proxy to loopback ports. The browser's own offline mode does not cover service workers or open WebSockets. */
+/** A proxy to loopback ports. The browser's own offline mode does not cover service workers, and closes no WebSocket. */
 async function startProxy(kind: ProxyKind) {
   const accessLog: string[] = [];
   const sockets = new Set<Socket>();
+  const tunnels = new Set<{ up: Socket; down: Socket }>();
   let isCut = false;
   const server = createServer((request, response) => {
     const { hostname, port, pathname, search } = new URL(request.url!);
@@ -87,6 +98,9 @@ async function startProxy(kind: ProxyKind) {
     const onward = connect(Number(port), host, () => {
       socket.write("HTTP/1.1 200 OK\r\n\r\n");
       socket.pipe(onward).pipe(socket);
+      const tunnel = { up: socket, down: onward };
+      tunnels.add(tunnel);
+      socket.on("close", () => tunnels.delete(tunnel));
     });
     onward.on("error", () => socket.destroy());
     socket.on("close", () => onward.destroy());
@@ -103,6 +117,13 @@ async function startProxy(kind: ProxyKind) {
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     setCut,
+    hang(way: Way) {
+      for (const tunnel of tunnels)
+        for (const end of way === "both" ? Object.values(tunnel) : [tunnel[way]]) end.pause();
+    },
+    release() {
+      for (const end of [...tunnels].flatMap(Object.values)) end.resume();
+    },
     accessLog,
     close() {
       setCut(true);

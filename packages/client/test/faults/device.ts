@@ -153,6 +153,7 @@ export class Device {
     for (const wire of this.wires) {
       if (wire.mode === "frozen") wire.cut();
       Object.assign(wire, { mode: "up", allow: (bytes) => bytes });
+      wire.release();
     }
     await this.peers[1].pauseLinks(false);
     for (const page of this.pages) page.runtime.emit("online");

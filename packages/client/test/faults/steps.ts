@@ -1,5 +1,6 @@
 /** What the users, the storage and the network do to a device in a random run. */
 import { Random } from "@yarrow/core/test/faults/random.ts";
+import { HANGS } from "../clients.ts";
 import { ACCIDENTS } from "./accidents.ts";
 import { SHELVES, USERS } from "./device.ts";
 import { FAULTS } from "./faulty-storage.ts";
@@ -184,6 +185,7 @@ function cutLines({ device, random }) {
     ["go down", (wire) => wire.cut()],
     ["go down", (wire) => wire.cut()],
     ["fall silent", (wire) => (wire.mode = "frozen")],
+    ...HANGS.map((way) => [`hang (${way})`, (wire) => wire.hang(way)]),
     ["lose every answer", (wire) => (wire.allow = (bytes, toPeer) => (toPeer ? bytes : 0))],
   ]);
   device.log(`the lines to the peers [${lines.join()}] ${what}`);

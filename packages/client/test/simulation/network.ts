@@ -8,13 +8,16 @@ import { wordsIn, wordsInBase64 } from "./words.ts";
 const FAST_MS = [1, 1, 2, 5, 20, 60];
 const SLOW_MS = [5, 100, 500, 1_500];
 
-/** What each kind of line may do to a request, and to its answer. A number is a delay. */
+/** What each kind of line may do to a request, and to its answer. A number is a delay, and `hold` lasts as long as the kind. */
 export const LINES = {
   up: { request: FAST_MS, answer: FAST_MS },
   slow: { request: SLOW_MS, answer: SLOW_MS },
   down: { request: ["reset"], answer: ["reset"] },
   silent: { request: ["drop"], answer: ["drop"] },
   deaf: { request: FAST_MS, answer: ["reset", "drop"] },
+  hanging: { request: ["hold"], answer: ["hold"] },
+  hangingUp: { request: ["hold"], answer: FAST_MS },
+  hangingDown: { request: FAST_MS, answer: ["hold"] },
   flaky: { request: [...SLOW_MS, 8_000, "reset"], answer: [...SLOW_MS, "reset", "drop"] },
 };
 
@@ -34,7 +37,19 @@ export class Line {
   /** Those whose request or answer was dropped. */
   readonly dropped: (() => void)[] = [];
 
+  #changed = Promise.withResolvers<void>();
+
+  /** Resolves to whether the line delivers what it has held. */
+  async hold(): Promise<boolean> {
+    await this.#changed.promise;
+    return this.kind !== "down";
+  }
+
   set(kind): void {
+    if (kind !== this.kind) {
+      this.#changed.resolve();
+      this.#changed = Promise.withResolvers();
+    }
     this.kind = kind;
     if (kind === "down") this.reset();
   }
@@ -52,12 +67,13 @@ export function fetchFrom(tab, url, { signal, ...init }) {
   const travel = async (direction) => {
     const isLost = line.kind === WEAK && direction === "request" && wordsIn(init.body).length > 0;
     const fate = isLost ? "drop" : oneOf((LINES[line.kind] ?? LINES.up)[direction]);
+    if (fate === "hold" && !(await line.hold())) return false;
     await pass(typeof fate === "number" ? fate : 1);
     await tab.device.waking;
     await tab.gates?.[direction].promise;
     if (fate === "reset") fail();
     if (fate === "drop") line.dropped.push(fail);
-    return typeof fate === "number";
+    return typeof fate === "number" || fate === "hold";
   };
   const exchange = async () => {
     const call = new Call(tab, site, url, init);

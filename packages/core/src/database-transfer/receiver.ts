@@ -32,6 +32,9 @@ import { TRANSFER_SYNC_BYTES } from "./limits.ts";
 import { TRANSFER_VERSION } from "./messages.ts";
 import { clearStaging, stagingFolder } from "./staging.ts";
 
+/** That of the last release. The store migrates the copy when it opens. */
+const SCHEMA_OLDEST = 2;
+
 export interface ReceiverOptions extends SearchOptions {
   readonly ephemeral: object | undefined;
   readonly apart: boolean;
@@ -84,7 +87,7 @@ async function transfer(options: ReceiverOptions, hooks: ReceiverHooks): Promise
   const { url, clusterId, incoming } = await findGiver(options, hooks.openCredentials(), {
     version: TRANSFER_VERSION,
     clusterId: options.cluster ?? options.defaultCluster,
-    schema: SCHEMA_NEWEST,
+    schema: SCHEMA_OLDEST,
     schemaMax: SCHEMA_NEWEST,
     keepsDeleted: (options.config.keepDeleted ?? 0) > 0,
     wantsProjection: options.query !== false,

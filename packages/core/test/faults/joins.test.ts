@@ -49,12 +49,19 @@ const SCENES = [
   { scene: "three sites reconnect at once", places: [0, 1, 2], cut: [0, 1, 2], ways: [...LATE, WAYS.editor] },
   { scene: "late changes cross on working links", places: [0, 1, 2], cut: [], ways: LATE },
   { scene: "late changes meet at one peer", places: [0, 0], cut: [], ways: LATE },
+  {
+    scene: "the links of a site hang",
+    places: [0, 1],
+    cut: [],
+    hangs: "both",
+    ways: [WAYS.editor, WAYS.editor, ...LATE],
+  },
 ];
 
 it.for(SEEDS.flatMap((seed) => SCENES.map((scene) => ({ ...scene, seed }))))(
   "[FLT1] [CNF400] [CNF401] a word is one side's or is listed when $scene (seed $seed)",
   LONG,
-  async ({ places, cut, ways, seed }) => {
+  async ({ places, cut, hangs, ways, seed }) => {
     // Such a seed has neither spaces, an application nor an archive.
     const run = new Run(30 * seed + 1);
     const { sites, random, ledger } = run;
@@ -80,7 +87,10 @@ it.for(SEEDS.flatMap((seed) => SCENES.map((scene) => ({ ...scene, seed }))))(
         }
         sides.push(own);
       }
-      for (const own of sides) await Promise.all(own.map((side) => makeChange(...side)));
+      const change = async () => {
+        for (const own of sides) await Promise.all(own.map((side) => makeChange(...side)));
+      };
+      await (hangs ? sites.hang(sites.all[1], hangs, change) : change());
       for (const page of ledger.contested) page.isDone = true;
       await Promise.all(cut.map((at) => sites.connect(sites.all[at])));
     };

@@ -13,6 +13,7 @@ const STEPS = 70;
 const STEPS_AFTER_TRANSFER = 5;
 const STEPS_BEFORE_DEPARTURE = 10;
 const STEPS_AFTER_DAMAGE = 3;
+const STEPS_WHILE_HANGING = 4;
 /** The short forms, for a plain `npm test`. */
 export const SHORT = { steps: 20, commits: 2 };
 const USERS = ["ann", "bob", "cyd"];
@@ -136,6 +137,7 @@ export function runSeed(seed, { print, steps = STEPS, damages = [DAMAGES[seed % 
       await damageFile(run, sites.all[at], kind, early?.[at]);
       for (let step = 0; step < STEPS_AFTER_DAMAGE; step++) await randomOperation(run);
     }
+    await hangLinks(run);
     const typeAt = (site) => run.perform(OPERATIONS[0], site, { group: "plain", name: "a", other: "b" });
     await hang(run, random.pick(sites.all), typeAt);
     await failReads(run, random.pick(sites.all));
@@ -220,6 +222,18 @@ async function randomOperation(run, stopChance = 0.08) {
   const retryAt = random.chance(0.2) ? random.pick(sites.all) : undefined;
   await run.perform(operation, site, { group, name, other }, { stopAfter, retryAt });
   if (random.chance(0.3)) await sites.settle();
+}
+
+/** Some operations wait for the other sites, so the line returns by itself. */
+async function hangLinks(run) {
+  const { random, sites } = run;
+  const site = random.pick(sites.all);
+  const way = random.pick(["both", "both", "in", "out"]);
+  await run.heal();
+  run.note(`the links of ${site.label} hang (${way})`);
+  const hanging = sites.hang(site, way, () => {});
+  for (let step = 0; step < STEPS_WHILE_HANGING; step++) await randomOperation(run, 0);
+  await hanging;
 }
 
 async function fault(run) {

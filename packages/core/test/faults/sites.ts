@@ -11,6 +11,7 @@ import { limitCacheEntries } from "../../src/base/caches/cache-accounts.ts";
 import { createPeer } from "../../src/peer/create-peer.ts";
 import { RunningPeer } from "../../src/peer/peer.ts";
 import { SqliteStore } from "../../src/store/sqlite-store.ts";
+import { HANG_MS, HangingLinks } from "./hanging-links.ts";
 import { rulesOf } from "./rules.ts";
 import { SkippedSearches } from "./skipped-searches.ts";
 
@@ -68,6 +69,7 @@ export class Sites {
   readonly #options;
   readonly #onStart;
   readonly #running = new Set<RunningPeer["services"]>();
+  readonly #hanging = new HangingLinks();
   readonly #restore;
 
   constructor({ hasSpaces, hasArchive, options, onStart }) {
@@ -97,6 +99,19 @@ export class Sites {
   async connect(site) {
     site.isCut = false;
     await site.peer.pauseLinks(false);
+  }
+
+  /** The site's links hang while `work` runs, and a noticeable time longer. `way` is `out`, `in` or `both`. */
+  async hang(site, way, work) {
+    const { peerId } = site.peer.status();
+    const { links } = [...this.#running].find(({ kernel }) => kernel.store.peerId === peerId);
+    this.#hanging.hang({ sockets: links, peerId }, way);
+    try {
+      await work();
+      await sleep(HANG_MS);
+    } finally {
+      this.#hanging.release();
+    }
   }
 
   /** Starts the peers again that have stopped, and cancels the stops that have not happened. Returns their number. */
@@ -258,6 +273,7 @@ export class Sites {
     const [sites, running] = [this.all, this.#running];
     const { skippedSearches } = this;
     const endSearches = skippedSearches.intercept();
+    const endHanging = this.#hanging.intercept();
     let depth = 0;
     SqliteStore.prototype.transaction = function (body) {
       const site = depth > 0 ? undefined : sites.find(({ folder }) => this.folder.startsWith(folder));
@@ -284,6 +300,7 @@ export class Sites {
     };
     return () => {
       endSearches();
+      endHanging();
       Object.assign(SqliteStore.prototype, { transaction });
       Object.assign(RunningPeer.prototype, { start });
     };

@@ -14,21 +14,21 @@ function schemaOf(folder) {
 }
 
 it(
-  "[STO70] a folder stays at schema 2 until it uses authentication, and then it and its restores have schema 1002",
+  "[STO70] a folder stays at schema 3 until it uses authentication, and then it and its restores have schema 1003",
   LONG,
   async () => {
     const [data, work] = [temporaryFolder(), temporaryFolder()];
     await (await startPeer({ data })).close();
-    expect(schemaOf(data)).toBe("2");
+    expect(schemaOf(data)).toBe("3");
     await (await startPeer({ data, authorize: () => undefined })).close();
-    expect(schemaOf(data)).toBe("1002");
+    expect(schemaOf(data)).toBe("1003");
     const peer = await startPeer({ data });
     const file = join(work, "backup");
     const { takenMs, schema } = await peer.backup(file);
     await peer.close();
-    expect([schemaOf(data), schema]).toEqual(["1002", 1002]);
+    expect([schemaOf(data), schema]).toEqual(["1003", 1003]);
     await restoreBackup(file, join(work, "whole"));
     await restorePast(file, join(work, "past"), { at: takenMs });
-    expect([schemaOf(join(work, "whole")), schemaOf(join(work, "past"))]).toEqual(["1002", "1002"]);
+    expect([schemaOf(join(work, "whole")), schemaOf(join(work, "past"))]).toEqual(["1003", "1003"]);
   },
 );

@@ -89,8 +89,10 @@ test("a migration keeps the mark of an access-controlled folder", () => {
 });
 
 test.each([
-  ["1", "2"],
-  ["1001", "1002"],
+  ["1", "3"],
+  ["2", "3"],
+  ["1001", "1003"],
+  ["1002", "1003"],
 ])("[STO410] a folder of schema %s gets schema %s, and keeps its rows", (before, after) => {
   const database = new Database(":memory:");
   migrate(database, "folder", MIGRATIONS.slice(0, 1));
@@ -99,7 +101,7 @@ test.each([
   migrate(database, "folder");
   expect(database.prepare("SELECT value FROM meta WHERE key = 'schema_version'").pluck().get()).toBe(after);
   expect(database.prepare("SELECT hex(segments) FROM update_log").pluck().all()).toEqual(["0000020000"]);
-  expect(() => migrate(database, "folder", MIGRATIONS.slice(0, 1))).toThrow("schema 2");
+  expect(() => migrate(database, "folder", MIGRATIONS.slice(0, 2))).toThrow("schema 3");
 });
 
 test("the versions of this release count up from 1, and a fresh folder has the last", () => {

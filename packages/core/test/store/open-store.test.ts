@@ -240,11 +240,11 @@ test("[STO17] a newer schema is refused and left as it was", () => {
   open(folder).close();
   const file = path.join(folder, "yarrow.db");
   const database = new Database(file);
-  database.exec("UPDATE meta SET value = '3' WHERE key = 'schema_version'");
+  database.exec("UPDATE meta SET value = '4' WHERE key = 'schema_version'");
   database.close();
   const before = fs.readFileSync(file);
   const error = refusal(folder);
-  expect(error).toMatchObject({ code: "YARROW_STORE_NEWER", message: expect.stringMatching(/schema 3; .* up to 2/) });
+  expect(error).toMatchObject({ code: "YARROW_STORE_NEWER", message: expect.stringMatching(/schema 4; .* up to 3/) });
   expect(error.hint).toMatch(/release/);
   expect(fs.readFileSync(file).equals(before)).toBe(true);
 });

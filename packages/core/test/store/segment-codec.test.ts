@@ -38,6 +38,23 @@ test("[STO410] what a sender lacked follows its update, and must be whole", () =
   for (const length of [5, 6, 7]) expect(decodeSegments(bytes.subarray(0, length))).toBeUndefined();
 });
 
+test("[STO410] a segment's sender and its mark come last, and must be whole", () => {
+  const update = Uint8Array.of(0, 0);
+  const segments: LogSegment[] = [
+    { source: "local", principal: "", update, sender: 300, behind: { position: 2 ** 40, isLate: true } },
+    {
+      source: "broadcast",
+      principal: "",
+      update,
+      behind: { position: 1, isLate: false, repeated: Uint8Array.of(0xaa) },
+    },
+  ];
+  const bytes = encodeSegments(segments);
+  expect(bytes.toString("hex")).toBe("6800020000ac0280808080802031000200000101aa");
+  expect(plain(decodeSegments(bytes))).toEqual(plain(segments));
+  for (const length of [5, 6, 7, 12, 18, 19, 20]) expect(decodeSegments(bytes.subarray(0, length))).toBeUndefined();
+});
+
 test("truncated bytes, and bytes without a source, are rejected", () => {
   const bytes = encodeSegments(SEGMENTS.slice(1, 3));
   const whole = [0, 1 + 1 + 8 + 1 + 127, bytes.length];

@@ -60,9 +60,11 @@ export class LateSide {
   withoutAnswered(ids: IdSet): LateSide | undefined {
     if (this.#own.size === 1) return undefined;
     const own = [...this.#own] as Arrival[];
-    const answers = this.#others.filter((other) => edits(other, ids));
-    const answered = own.findLastIndex((one) => edits(one, ids) && answers.some((answer) => follows(answer, one)));
-    return answered < 0 ? undefined : new LateSide(this.latest, own.slice(answered + 1), this.#others, this.lacked);
+    const first = own.find((one) => edits(one, ids));
+    const answer = first && this.#others.findLast((other) => follows(other, first) && edits(other, ids));
+    if (answer === undefined) return undefined;
+    const rest = own.filter((one) => !follows(answer, one));
+    return new LateSide(this.latest, rest, this.#others, this.lacked);
   }
 }
 

@@ -4,12 +4,13 @@ import * as Y from "yjs";
 import { wordsIn } from "../ledger.ts";
 import { Random } from "../random.ts";
 import { Sites, waitUntil } from "../sites.ts";
-import { ACTIONS, NEEDS_QUIET, restoreConflict } from "./actions.ts";
+import { ACTIONS, NEEDS_QUIET, editInTab, restoreConflict } from "./actions.ts";
 import { Tab } from "./tab.ts";
 import { installDom } from "./tiptap.ts";
 import { Words, contentOf, copyAt, visibleIn } from "./words.ts";
 
 const STEPS = 120;
+const EDITS_WHILE_HANGING = 8;
 const USERS = ["ann", "bob", "cyd"];
 /** The refusals that users can meet without a fault of the product. */
 const EXPECTED =
@@ -194,12 +195,34 @@ export function runEditingSeed(seed, { print, steps = STEPS } = {}) {
       if (random.chance(0.12)) await fault(run, site);
       else await run.perform(random.pick(actions), site, { kind, stopAfter });
     }
+    await editWhileLinksHang(run);
     for (const { name, id } of await run.check()) {
       const site = random.pick(sites.all);
       const conflict = (await site.peer.conflicts({ name })).find((open) => open.id === id);
       if (conflict !== undefined) await run.perform(restoreConflict, site, { conflict });
     }
   });
+}
+
+/** The users of two sites edit one page. Each is online, and neither sees the other's edits. */
+async function editWhileLinksHang(run) {
+  const { random, sites } = run;
+  await run.check();
+  const [here, there] = random.shuffled(sites.all);
+  const name = here.peer.documents().find((one) => run.names.has(one.name) && one.name.includes("page"))?.name;
+  if (name === undefined) return;
+  const steps = [here, there].map((site) => ({ site, name, user: USERS[sites.all.indexOf(site)], random }));
+  for (const { site, user } of steps) await run.tabAt(site, name, user);
+  await run.spread();
+  run.note(`the links of ${there.label} hang`);
+  await sites.hang(there, "both", async () => {
+    for (let edit = 0; edit < EDITS_WHILE_HANGING; edit++) {
+      const step = steps[edit % 2];
+      run.note(`${step.site.label}, ${step.user}, ${name}: ${await editInTab(run, step)}`);
+      for (const tab of run.tabs) await tab.sync();
+    }
+  });
+  await run.spread();
 }
 
 export async function cut(run, site) {

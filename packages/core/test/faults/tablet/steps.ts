@@ -1,5 +1,6 @@
 /** What the user and the network do to a tablet in a random run. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { HANGS } from "@yarrow/client/test/clients.ts";
 import { Random } from "../random.ts";
 import { NOTES } from "./tablet.ts";
 
@@ -28,6 +29,7 @@ const ACTIONS = [
 const FAULTS = {
   "go down": ({ wires }) => wires.forEach((wire) => wire.cut()),
   "fall silent": ({ wires }) => wires.forEach((wire) => (wire.mode = "frozen")),
+  hang: ({ wires, random }) => wires.forEach((wire) => wire.hang(random.pick(HANGS))),
   "drop again and again": ({ wires, random }) => {
     for (const wire of wires) wire.allow = (bytes) => (random.chance(0.15) ? random.between(0, bytes) : bytes);
   },

@@ -98,6 +98,7 @@ export class Tablet {
     if (wire.mode === "frozen") wire.cut();
     wire.mode = "up";
     wire.allow = (bytes) => bytes;
+    wire.release();
   }
 
   async heal() {
