@@ -91,7 +91,12 @@ it("[EPH16] a lasting writer is not awaited once it is demoted, and again once i
   await visitor.setRole("follower");
   await until(() => instance.status().copies.wanted === 0);
   await visitor.setRole("writer");
-  await until(() => instance.status().copies.wanted === 1);
+  await expect.poll(() => instance.status().copies.wanted).toBe(1);
+});
+
+it("[EPH16] a demoted writer is not awaited although it stops at once", async () => {
+  // Without an address to dial back, no second link replaces the first in the middle of the demotion.
+  const { instance, visitor } = await startVisited({ listen: undefined, name: "office" });
   await visitor.setRole("follower");
   await until(() => visitor.status().demotion.state === "confirmed");
   await visitor.close();
