@@ -8,6 +8,7 @@ import { createCredentials } from "../src/members/credentials.ts";
 import { Listener } from "../src/server/listener.ts";
 import { createClock } from "../src/base/time/clock.ts";
 import { Scheduler } from "../src/base/time/scheduler.ts";
+import { FolderMarks } from "../src/peer/folder-marks.ts";
 import { checkOptions } from "../src/peer/options.ts";
 import { ArrivalTimes } from "../src/features/history/arrival-times.ts";
 import { RunningPeer } from "../src/peer/peer.ts";
@@ -24,6 +25,7 @@ export async function startOnStore(data: string): Promise<PeerOnStore> {
   const options = checkOptions({ data, listen: "127.0.0.1:0" });
   const clock = createClock();
   const store = openSqliteStore({ folder: options.folder, durability: "full", now: clock });
+  const marks = new FolderMarks(options, store, false);
   recordBoot(store, clock());
   const listener = new Listener({ host: "127.0.0.1", port: 0 });
   await listener.listen();
@@ -42,6 +44,7 @@ export async function startOnStore(data: string): Promise<PeerOnStore> {
     credentials: createCredentials(options.folder, options.trust, options.log),
     addresses: [],
     options,
+    marks,
     scheduler: new Scheduler(),
     store,
     replica,

@@ -71,7 +71,7 @@ describe("a folder that has had a login", () => {
       expect(await upgradeStatus(peer)).toBe(403);
       expect((await fetch(`${peer.adminUrl}/documents/salaries`)).status).toBe(401);
       expect(problemsOf(peer)).toContain("login");
-      expect(await probe(peer)).toBe(200);
+      expect(await probe(peer)).toBe(503);
       expect((await peer.read("salaries", { format: "text" })).content).toBe("Ann: 90");
       await peer.close();
     }

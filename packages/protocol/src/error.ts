@@ -479,7 +479,8 @@ export type YarrowErrorCode =
    * already serving too many commands. This usually clears by itself. If it does not, check the log, and whether the
    * process is suspended (`kill -STOP`). Users also get it from a full peer that sends them to another, and
    * `/readyz` then says so. During its initial sync, a new peer refuses requests and commands for documents, and
-   * `peer.documents()`, with this code. Wait with `yarrow wait` or `peer.ready()`, or run `yarrow link skip-sync`.
+   * `peer.documents()`, with this code. Wait with `yarrow wait` or `peer.ready()`. `yarrow status` says how to
+   * serve without that sync.
    */
   | "YARROW_PEER_BUSY"
   /**

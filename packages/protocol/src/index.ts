@@ -2,6 +2,8 @@ export type { ClusterId, DocumentKey, PeerId, ProcessId } from "./ids.ts";
 export * from "./incarnation.ts";
 export type { ProblemPart } from "./problems.ts";
 export { isProblemPart, PROBLEMS } from "./problems.ts";
+export type { Mark, MarkName, Protection, ValueName } from "./protections.ts";
+export { describeMissing, MARK_NAMES, PROTECTION_NAMES, PROTECTIONS } from "./protections.ts";
 export type { DisputedWord, YarrowErrorCode, YarrowErrorOptions } from "./error.ts";
 export { YarrowError, assert } from "./error.ts";
 export { unlessInvalid } from "./unless-invalid.ts";
@@ -47,9 +49,11 @@ export {
   FEATURE_COMPRESSION,
   FEATURE_EPHEMERAL,
   FEATURE_LATE_STAGE,
+  FEATURE_LOGIN,
   FEATURE_METERED,
   FEATURE_METERING,
   FEATURE_PIECES_LAST,
+  FEATURE_RULES,
   FEATURE_UNPROVEN,
   FINGERPRINT_VERSION,
   HAND_OVER_ROUND_MIN,

@@ -2,6 +2,8 @@
  * Every problem that a peer can report while it keeps serving. The status type, the log, the metrics and the console all
  * derive from this list. The names also travel in health reports, so none may change.
  */
+import { MARK_NAMES, PROTECTIONS } from "./protections.ts";
+import type { MarkName } from "./protections.ts";
 
 interface ProblemKind {
   /** The log message when it begins. It is constant, so that operators can search for it. */
@@ -15,6 +17,7 @@ interface ProblemKind {
 
 /** Those without a message are logged by the part that finds them. */
 export const PROBLEMS = {
+  ...missingProtections(),
   /** The HTTP listener for metrics and status cannot be opened. */
   admin: {
     message: "cannot listen on the admin address; retrying",
@@ -137,7 +140,7 @@ export const PROBLEMS = {
     message: "peers can link without a key although authentication is on",
     isWarning: true,
     title: "Peers can link without a key",
-    remedy: "Authenticate them with `yarrow invite` or `--trust`, and remove the insecure setting.",
+    remedy: "Give all peers the same `--key`, or authenticate them with `yarrow invite` or `--trust`.",
   },
   /** The `load` hook or URL is failing. */
   load: {
@@ -149,12 +152,6 @@ export const PROBLEMS = {
   log: {
     title: "Log lines are being dropped",
     remedy: "Restart the log collector, or free space on its disk.",
-  },
-  /** The data folder has had a login, but the peer was started without one. */
-  login: {
-    message: "the login of this data folder is missing; clients are refused",
-    title: "The login is missing, and clients are refused",
-    remedy: "Start the peer with its usual `--auth`, or once with `--auth none` to make its documents public.",
   },
   /** A job was recently stopped at the memory limit of its worker thread. */
   memory: {
@@ -240,7 +237,8 @@ export const PROBLEMS = {
     message: "a member of the cluster stays unreachable; retrying until it returns or is forgotten",
     isWarning: true,
     title: "A member of the cluster stays unreachable",
-    remedy: "Start that peer or repair the network. If it was removed for good, run `yarrow link forget PEER`.",
+    remedy:
+      "Start that peer or repair the network. If it was removed for good, remove it from `--peer`, and run `yarrow link forget PEER`.",
   },
   /** Edits to a deleted or renamed document exist only in this peer's history so far. */
   unsaved: {
@@ -261,4 +259,17 @@ export type ProblemPart = keyof typeof PROBLEMS;
 /** False for a name that only a peer of another release reports. */
 export function isProblemPart(part: string): part is ProblemPart {
   return Object.hasOwn(PROBLEMS, part);
+}
+
+type MissingProtection = (typeof PROTECTIONS)[MarkName]["problem"];
+
+/** One problem for each setting that the data folder has a mark for, and that a start can lack. */
+function missingProtections() {
+  const entries = MARK_NAMES.map((name) => {
+    const { problem, noun, effect, waiver } = PROTECTIONS[name];
+    const message = `the ${noun} of this data folder is missing; ${effect}`;
+    const remedy = `Start the peer with its usual \`--${name}\`, or once with \`--${name} none\` to ${waiver}.`;
+    return [problem, { message, title: `The ${noun} is missing, and ${effect}`, remedy }];
+  });
+  return Object.fromEntries(entries) as Record<MissingProtection, ProblemKind & { readonly message: string }>;
 }

@@ -48,6 +48,10 @@ export const FEATURE_LATE_STAGE = 1_024;
  */
 export const FEATURE_UNPROVEN = 4_096;
 
+/** The feature bits of a peer whose data folder has the mark of a login, and that of validation rules. */
+export const FEATURE_LOGIN = 16_384;
+export const FEATURE_RULES = 32_768;
+
 /** Round numbers from this one belong to the hand-over of an ephemeral peer. */
 export const HAND_OVER_ROUND_MIN = 2 ** 44;
 

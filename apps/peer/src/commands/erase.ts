@@ -92,7 +92,7 @@ function describePeer({ peerId, name, url }: OtherPeer): string {
 
 function describeArchive({ url, objects }: NonNullable<Report["archive"]>): string {
   if (objects === null)
-    return `pending: the archive ${printable(url)} is unreachable or slow; the peer retries until the document is removed from it`;
+    return `pending: the archive ${printable(url)} is unreachable, slow or missing from the settings; the peer removes the document from it when it is back`;
   const found =
     objects === 0 ? "does not contain it" : `contained it in ${count(objects, "object")}, from which it was removed`;
   return `the archive ${printable(url)} ${found}; the peer checks again in ten minutes`;

@@ -80,6 +80,7 @@ function promote(options: RoleOptions): Promise<ExitCode> {
     await letWrite(peer, status, options.ownerKey);
     const report = await changeRole(peer, space, "writer");
     warnOfTrustList(status);
+    warnOfMissingRules(await replicaStatus(peer, space));
     return report;
   };
   return reportOnPeer(options, run, { check: assertNoFollowerByEntry });
@@ -92,6 +93,12 @@ function warnOfTrustList({ members: { trust }, publicKey }: StatusReport): void 
     `warning: ${printable(trust.file)} lists this peer as a follower, so peers with that list refuse it and get none of its writes`,
     `Change its line to "writer ${publicKey}" in the list of every peer. They need no restart.`,
   );
+}
+
+/** A follower needs no rules, so their lack shows only now. The promotion stands, because the failover may be urgent. */
+function warnOfMissingRules({ problems }: StatusReport): void {
+  const missing = problems.find(({ part }) => part === "missing-rules");
+  if (missing !== undefined) note(`warning: ${printable(missing.detail)}`);
 }
 
 /** A failover must not turn a site's read-only copy of a space into a writer. */

@@ -135,7 +135,7 @@ function formatPhase({ apart, clusterId, filling, unsynced }: StatusReport): (re
     return unsynced ? [["new", "serving before its initial sync, so documents may be missing"]] : [];
   const wayOut =
     clusterId === null
-      ? "to serve without the documents, restart it with --cluster, and run `yarrow link skip-sync`"
+      ? "to serve without the documents, first restart it with its cluster's name in --cluster, or without --peer to begin a new cluster"
       : SKIP_SYNC;
   return [["new", `clients wait for the initial sync; ${FILLING[filling]}; ${wayOut}`]];
 }

@@ -63,7 +63,7 @@ interface Findings {
 /** Reports settings that have no effect without another one, because the operator would believe that they work. */
 function unmetDependencies(given: Settings): string[] {
   const needing = (keys: readonly ConfigKey[], needed: ConfigKey, what: string): string[] => {
-    if (given[needed] !== undefined) return [];
+    if (given[needed] !== undefined && given[needed] !== "none") return [];
     return keys.filter((key) => given[key] !== undefined).map((key) => `${key} needs ${needed}: ${what}`);
   };
   return [

@@ -27,6 +27,14 @@ test("[ROL23] without a link, demote fails, and only warns with --allow-unconfir
   expect((await say(["status", "--data", data])).stdout).toMatch(/demotion +unconfirmed/);
 });
 
+test("[AUT1300] promote warns if the new writer lacks the rules of its cluster", async () => {
+  const primary = await startPeer({ validate: { "": () => undefined } });
+  const data = temporaryFolder();
+  await (await startPeer({ data, role: "follower", peers: [primary.url] })).ready();
+  const promoted = await say(["promote", "--data", data]);
+  expect(promoted).toMatchObject({ code: 0, stderr: expect.stringMatching(/^warning: .*--validate none/) });
+});
+
 test("[ROL23] after its timeout, every space is a follower and the slow one goes on sending", LONG, async () => {
   const data = temporaryFolder();
   const options = { cluster: "shop", spaces: { slow: {}, fast: {} } };

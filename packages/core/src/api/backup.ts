@@ -78,10 +78,10 @@ export interface BackupManifest {
 export interface BackupSchedule {
   /** Created when missing. */
   readonly folder: string;
-  /** The interval in ms, at least {@link BACKUP_EVERY_MS_MIN}. */
-  readonly everyMs: number;
-  /** The number of backups to keep, at least 1. */
-  readonly keep: number;
+  /** The interval in ms, at least {@link BACKUP_EVERY_MS_MIN}. Default: the data folder's last value, or else one hour. */
+  readonly everyMs?: number | undefined;
+  /** The number of backups to keep, at least 1. Default: the data folder's last value, or else 48. */
+  readonly keep?: number | undefined;
   /** The read rate limit, as for `Peer.backup`. */
   readonly maxBytesPerSecond?: number | undefined;
 }

@@ -133,9 +133,11 @@ export interface EraseReport {
   readonly was: "alive" | "deleted" | "erased";
   /**
    * This peer's archive, or undefined if it has none. `objects` is the number of objects that contained the document.
-   * It is undefined if the archive is unreachable, in which case the document is erased there once it is back.
+   * It is undefined if the archive is unreachable or this start lacks it. The document is then erased there once it is back.
    */
   readonly archive: { readonly url: string; readonly objects: number | undefined } | undefined;
+  /** `pending` if this start lacks the folder's `store` hook, so that the application's database may still have the document. */
+  readonly store?: "pending" | undefined;
   /**
    * The other known peers. `told`: the peer erases the document too. `away`: it erases the document when it next
    * connects.

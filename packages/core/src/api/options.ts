@@ -12,7 +12,10 @@ import type { LogLine } from "../base/monitoring/log.ts";
 import type { Problem } from "../base/monitoring/problems.ts";
 import type { WriteRules } from "./validate.ts";
 
-/** The conditions that an edit must meet before it is acknowledged to its author. */
+/**
+ * The conditions that an edit must meet before it is acknowledged to its author. If `copies`, `whenMissing` or `timeoutMs`
+ * is left out, the data folder's last value comes before the default.
+ */
 export interface DurabilityOptions {
   /** How the local disk is synced; see `PeerOptions.durability`. Default `full`. */
   readonly synchronous?: "full" | "normal";
@@ -25,12 +28,12 @@ export interface DurabilityOptions {
    * What to do when too few peers acknowledge. `wait` (default) waits indefinitely. `degrade` acknowledges without them
    * after `timeoutMs`, until they are back.
    */
-  readonly whenMissing?: "wait" | "degrade";
+  readonly whenMissing?: "wait" | "degrade" | undefined;
   /**
    * Milliseconds to wait before degrading, or before reporting the problem `copies`. An `ephemeral` peer without `copies`
    * then also fails the call. Default 10,000.
    */
-  readonly timeoutMs?: number;
+  readonly timeoutMs?: number | undefined;
 }
 
 /** `Doc` is the Y.Doc type of your own `yjs`, if that is a different copy from Yarrow's. */
@@ -58,7 +61,8 @@ export interface PeerOptions<Doc = Y.Doc> {
   readonly peers?: readonly string[];
   /**
    * A `follower` is a read-only replica: it rejects writes and replicates only from writers and from the peers in
-   * `peers`. A role set with `setRole` is stored in the data folder and overrides this option. Default `writer`.
+   * `peers`. A role set with `setRole` is stored in the data folder and overrides this option. Default: the data
+   * folder's last value, or else `writer`.
    */
   readonly role?: Role;
   /** Whether to discover more peers through connected ones and connect to them. Default true. */
@@ -176,39 +180,40 @@ export interface PeerOptions<Doc = Y.Doc> {
   readonly maxSessions?: number;
   /**
    * Accept Hocuspocus providers. Set it to false if a proxy authorizes clients by URL path: these providers name their
-   * documents inside the connection, where the proxy cannot see them. Default true.
+   * documents inside the connection, where the proxy cannot see them. Default: the data folder's last value, or else true.
    */
-  readonly hocuspocus?: boolean;
+  readonly hocuspocus?: boolean | undefined;
   /**
    * Web origins that may use this peer (CORS), such as `https://notes.example`, or "*" for any. Pages on this machine
    * and non-browser clients are always allowed. If unset, `authorize` also allows pages on the peer's own host. Without
-   * `authorize`, `insecure` allows any page.
+   * `authorize`, `insecure` allows any page, unless the data folder has had a list.
    */
   readonly allowOrigins?: readonly string[];
   /**
    * Authenticates and authorizes a caller. It is called for each document that a client opens and for each HTTP
    * request, before any resources are allocated. When it is set, pages from other origins are rejected unless
-   * `allowOrigins` lists them. If unset, any client that reaches the peer without a proxy may write. A data folder
-   * that has had a login serves no clients without one, until it is started once with "none".
+   * `allowOrigins` lists them. If unset, any client that reaches the peer without a proxy may write. If the data
+   * folder or its cluster has had a login, the peer serves no clients without one, until it is started once with "none".
    */
   readonly authorize?: Authorize | "none";
   /**
    * Fetches a document from [your own database](../guides/own-database.md) when a name that was never written is first
    * used. Sessions, reads and writes wait for it, and fail with YARROW_LOAD_FAILED if it fails. It is asked again for
-   * a newer Yjs state when a document is opened after no client had it open. Default: none.
+   * a newer Yjs state when a document is opened after no client had it open. If a later start lacks it, clients are
+   * refused the names that were never loaded, until "none" is given once, which also covers `store`.
    */
-  readonly load?: Load | undefined;
+  readonly load?: Load | "none" | undefined;
   /**
    * Saves each changed document in [your own database](../guides/own-database.md), if its row still has the revision that
    * `load` returned, and removes the rows of deleted ones. A row that your backend has rewritten replaces the document's
-   * content. Only writers call it. It needs `load`. Default: none.
+   * content. Only writers call it. It needs `load`. A later start without it reports a problem, until "none" is given once.
    */
-  readonly store?: Store | undefined;
+  readonly store?: Store | "none" | undefined;
   /**
    * Rules that accept or refuse writes, by the prefix of the names that they cover. A refused write does not change the
    * document, and fails with YARROW_WRITE_REFUSED. Its content can still become a conflict that readers can list, as when
-   * another user's edit hides it. Give every writer of the cluster the same rules. A new writer that is invited by a peer
-   * with rules needs either rules or "none". Default: no rules.
+   * another user's edit hides it. Give every writer of the cluster the same rules. If the data folder or its
+   * cluster has had rules, a writer without them refuses clients' writes, until "none" is given once.
    */
   readonly validate?: WriteRules | "none" | undefined;
   /**
@@ -234,9 +239,10 @@ export interface PeerOptions<Doc = Y.Doc> {
   readonly insecure?: boolean;
   /**
    * With `authorize`, accepts peer links that have no credential, even through a proxy. Any caller that reaches the peer
-   * can then read and write every document. Has no effect with `trust`, or once the cluster has an owner.
+   * can then read and write every document. Has no effect with `trust`, or once the cluster has an owner. If unset, a data
+   * folder that has already admitted such links keeps doing so with `insecure`.
    */
-  readonly insecureLinks?: boolean;
+  readonly insecureLinks?: boolean | undefined;
   /**
    * Dials other peers through this HTTP proxy, as in `http://user:password@proxy:3128`, except for the hosts in the
    * environment variable `NO_PROXY`. Default: links are direct, even if `HTTPS_PROXY` is set.
@@ -244,10 +250,13 @@ export interface PeerOptions<Doc = Y.Doc> {
   readonly linkProxy?: string | undefined;
   /** Overrides some of the engine's limits and intervals, for unusual networks and machines. */
   readonly limits?: Partial<EngineLimits>;
-  /** Takes scheduled backups and keeps the newest ones. Default: none. */
-  readonly backups?: BackupSchedule;
-  /** Archives every change to a folder or an S3 bucket, for point-in-time recovery. Default: none. */
-  readonly archive?: ArchiveOptions;
+  /** Takes scheduled backups and keeps the newest ones. A later start without it reports a problem, until "none" is given once. */
+  readonly backups?: BackupSchedule | "none";
+  /**
+   * Archives every change to a folder or an S3 bucket, for point-in-time recovery. A later start without it reports a
+   * problem, until "none" is given once.
+   */
+  readonly archive?: ArchiveOptions | "none";
   /** Sends a signed POST request for each changed, deleted or erased document. Default: none. */
   readonly webhook?: WebhookOptions | undefined;
   /** Produces the response to each `GET /metrics` (see `admin`, `metricsListen`). Default: `peer.metrics()`. */

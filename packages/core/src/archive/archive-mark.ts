@@ -61,6 +61,11 @@ export function writeRestoredMark(folder: string, url: string, id: string | unde
   writeMark(folder, url, "", { own: 0, others: 0, walk: undefined, erasures: [], survey: undefined, known: [{ id }] });
 }
 
+/** The URL of the archive that the folder has last used. */
+export function readArchiveUrl(folder: string): string | undefined {
+  return parse(path.join(folder, FILE))?.url;
+}
+
 /** The known archives hold for any state of the database. */
 export function readKnownArchives(folder: string, url: string): readonly KnownArchive[] {
   const stored = parse(path.join(folder, FILE));

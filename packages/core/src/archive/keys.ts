@@ -14,6 +14,7 @@
  *   about/since-TIME-PEER_r                                  the same, once retention has moved it
  *   about/keep-deleted                                       bases must keep deleted content
  *   about/login                                              clients of a restored folder must log in
+ *   about/rules                                              a restored folder needs validation rules
  *
  * Times are ms since the Unix epoch, in 13 digits. WRITTEN is by the writer's clock; the others are arrival times of
  * changes. FIRST and LAST are prefixes of the smallest and largest document key in the object. An object without them
@@ -26,8 +27,13 @@ import type { ArchiveRow } from "./archive-row.ts";
 /** Never removed. */
 export const KEEP_DELETED_KEY = "about/keep-deleted";
 
-/** Never removed, because another peer of the archive may still have a login. */
-export const LOGIN_KEY = "about/login";
+/** The marks that a restored folder gets. They are never removed, because another peer of the archive may still have them. */
+export const MARK_KEYS = [
+  { name: "auth", key: "about/login" },
+  { name: "validate", key: "about/rules" },
+] as const;
+
+export type ArchivedMark = (typeof MARK_KEYS)[number];
 
 /** A log object is not merged until it is this old, so that other peers can deduplicate against it first. */
 export const MERGED_AFTER_MS = 2 * 60_000;

@@ -26,6 +26,7 @@ import type {
   Probe,
   ProbeReport,
 } from "./archive-messages.ts";
+import { readArchiveUrl } from "./archive-mark.ts";
 import { unconfirmedErasure, UNORDERED_STORE } from "./object-store/object-store.ts";
 import { isFolder } from "./object-store/pinned-store.ts";
 import type { Erasures } from "../documents/erasures.ts";
@@ -69,6 +70,12 @@ export function joinArchiveThread(
 ): Tenancy<ArchiveCommand> {
   const key = JSON.stringify(["archive", extra, process.env]);
   return joinThread({ key, start: () => startThread("archive", { data: extra }) }, setup, onReport);
+}
+
+/** Makes erasures list the archive that this start lacks as pending. The archiver finds them when it runs again. */
+export function registerMissingArchive(folder: string, erasures: Erasures): void {
+  const url = withoutCredentials(readArchiveUrl(folder) ?? "(unknown URL)");
+  erasures.register({ kind: "archive", url, erase: () => Promise.resolve(undefined) });
 }
 
 export class PeerArchive {
@@ -125,7 +132,7 @@ export class PeerArchive {
     const { waitingSinceMs, waitingRows = 0, isComplete = false, lastSequence = Infinity } = this.#state ?? {};
     const behindSinceMs = Math.min(waitingSinceMs ?? Infinity, this.#incompleteSinceMs ?? Infinity);
     return {
-      url: this.#parts.options.url.replace(/\/\/[^/@]*@/, "//"),
+      url: withoutCredentials(this.#parts.options.url),
       behindMs: Math.max(0, Date.now() - behindSinceMs),
       waitingRows: waitingRows + Math.max(0, this.#committed - lastSequence),
       isComplete,
@@ -308,4 +315,8 @@ export class PeerArchive {
     if (failure === undefined) this.#problems?.end("archive");
     else this.#problems?.report("archive", failure);
   }
+}
+
+function withoutCredentials(url: string): string {
+  return url.replace(/\/\/[^/@]*@/, "//");
 }

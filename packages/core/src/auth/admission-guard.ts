@@ -1,8 +1,10 @@
 /** Applies the admission policy and the origin check to client requests, before they are authenticated. */
+import { describeMissing } from "@yarrow/protocol";
 import { isLoopback } from "../base/network/host-port.ts";
 import type { LogLine } from "../base/monitoring/log.ts";
 import { admit } from "./admission.ts";
 import type { AdmissionSettings, Connection, Visitor } from "./admission.ts";
+import { isLocalHost } from "./origins.ts";
 import type { OriginGuard } from "./origins.ts";
 import type { Proxies } from "./proxies.ts";
 
@@ -29,12 +31,8 @@ const PROXY_HEADERS = [
 ];
 
 const REMOTE_CLIENT =
-  "this peer has no authentication and accepts only local clients, without a proxy; pass --auth (option authorize), " +
-  "or --insecure (option insecure) on a trusted network";
-
-export const LOGIN_MISSING =
-  "this data folder has had a login, but the peer was started without one, and serves no clients; pass --auth " +
-  '(option authorize), or --auth none (authorize: "none") once to make its documents public';
+  "this peer has no authentication and accepts only local clients, without a proxy and at a name such as localhost; " +
+  "pass --auth (option authorize), or --insecure (option insecure) on a trusted network";
 
 export class ClientGuard {
   readonly #parts: ClientGuardParts;
@@ -47,11 +45,11 @@ export class ClientGuard {
   /** Returns why the request is rejected, or undefined if it may go on to authentication. */
   refusal(request: Visitor): string | undefined {
     const { endpoint, settings, lacksLogin, origins, proxies } = this.#parts;
-    if (lacksLogin()) return this.#refuse(LOGIN_MISSING);
-    const admission = admit(
-      { kind: "client", endpoint, source: sourceOf(request, proxies), proof: "none" },
-      settings(),
-    );
+    if (lacksLogin()) return this.#refuse(describeMissing("auth"));
+    // A TCP forwarder adds no header, but leaves the public name that its caller has asked for.
+    const host = request.headers.host ?? request.headers[":authority"];
+    const source = host === undefined || isLocalHost(host) ? sourceOf(request, proxies) : "proxy";
+    const admission = admit({ kind: "client", endpoint, source, proof: "none" }, settings());
     return admission === "refused" ? this.#refuse(REMOTE_CLIENT) : origins.refusal(request.headers);
   }
 

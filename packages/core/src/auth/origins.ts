@@ -100,6 +100,11 @@ export function mayUseCookies(request: AskingRequest, listed: readonly string[] 
   return [headers.host, headers["x-forwarded-host"]].includes(url.host);
 }
 
+/** Whether a `Host` header names this machine. */
+export function isLocalHost(host: string | readonly string[]): boolean {
+  return isLoopbackName(hostnameOf(host) ?? "");
+}
+
 function hostnameOf(host: string | readonly string[] | undefined): string | undefined {
   const url = `https://${typeof host === "string" ? host : ""}`;
   return URL.canParse(url) ? new URL(url).hostname : undefined;

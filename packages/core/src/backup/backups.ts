@@ -8,17 +8,18 @@ import { messageOf } from "../base/errors/error-message.ts";
 import { BACKUP_BYTES_PER_SECOND } from "../base/limits.ts";
 import { performance } from "../base/time/performance.ts";
 import { unlessAborted } from "../base/concurrency/unless-aborted.ts";
-import type { BackupManifest, BackupOptions, BackupStatus, BackupSchedule, BackupProgress } from "../api/backup.ts";
+import type { BackupManifest, BackupOptions, BackupStatus, BackupProgress } from "../api/backup.ts";
 import type { Kernel, Uses } from "../documents/kernel.ts";
 import { doubtfulName } from "./doubtful.ts";
 import { mayHold } from "./may-hold.ts";
 import { backupSlots, runBackup } from "./run-backup.ts";
 import { ScheduledBackups } from "./schedule.ts";
+import type { FullSchedule } from "./schedule.ts";
 import type { WriteBackup } from "./write-backup.ts";
 import type { Erasures } from "../documents/erasures.ts";
 
 interface BackupsParts extends Pick<Kernel, "replica" | "store" | "log" | "problems" | "closing"> {
-  readonly schedule: BackupSchedule | undefined;
+  readonly schedule: FullSchedule | undefined;
   /** Called after each backup, once checkpoints are allowed again. */
   readonly ended: () => void;
   readonly erasures: Erasures;

@@ -17,6 +17,7 @@ import { openSqliteStore } from "../store/open-store.ts";
 import { DATABASE_FILE } from "../store/database-file.ts";
 import type { StoredSettings } from "../store/metadata/settings-rows.ts";
 import type { SqliteStore } from "../store/sqlite-store.ts";
+import { carriedSettings } from "./carried-settings.ts";
 import { checkRows } from "./check-rows.ts";
 import { damagedBackup, readManifest } from "./manifest.ts";
 import type { BackupManifest } from "../api/backup.ts";
@@ -92,7 +93,7 @@ export function restoreBackup(
 /** A backup without the row of its login may have had one if it is marked as access-controlled. */
 export function settingsOfBackup(backup: SqliteStore): StoredSettings {
   const stored = backup.settings.read();
-  return { ...stored, hasLogin: stored.hasLogin ?? backup.isAccessControlled };
+  return carriedSettings({ ...stored, auth: stored.auth ?? String(backup.isAccessControlled) });
 }
 
 function copyOut(file: string, from: number, { database }: BackupManifest, to: string, report: Report): void {

@@ -34,8 +34,10 @@ export { BACKUP_EVERY_MS_MIN, BACKUPS_KEPT_MAX } from "./schedule-limits.ts";
 /** The number of digits of the peer id in file names, enough to tell a cluster's peers apart. */
 const ID_DIGITS = 12;
 
+export type FullSchedule = BackupSchedule & { readonly everyMs: number; readonly keep: number };
+
 interface ScheduleParts {
-  readonly schedule: BackupSchedule;
+  readonly schedule: FullSchedule;
   readonly peerId: PeerId;
   readonly backups: Pick<Backups, "write" | "adopt">;
   /** Returns the wall-clock time in ms since the Unix epoch. */

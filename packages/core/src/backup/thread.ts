@@ -8,3 +8,4 @@ export { describeFailure } from "./run-backup.ts";
 export type { BackupJob, BackupRequest, BackupThreadMessage } from "./run-backup.ts";
 export { verifyBackup } from "./verify-backup.ts";
 export { writeBackup } from "./write-backup.ts";
+export { carriedSettings } from "./carried-settings.ts";

@@ -8,7 +8,7 @@ import fs from "node:fs";
 import path from "node:path";
 import Database from "better-sqlite3";
 import type { ClusterId } from "@yarrow/protocol";
-import { checkRows } from "../backup/thread.ts";
+import { carriedSettings, checkRows } from "../backup/thread.ts";
 import type { Report } from "../backup/index.ts";
 import { syncFile } from "../base/files/private-file.ts";
 import {
@@ -20,6 +20,7 @@ import {
   storedVersion,
 } from "../features/query/index.ts";
 import { DATABASE_FILE } from "../store/database-file.ts";
+import { SETTING_KEYS } from "../store/metadata/settings-rows.ts";
 import { unsealId } from "../store/tables/identity-table.ts";
 import { migrate } from "../store/migrations.ts";
 import { openSqliteStore } from "../store/open-store.ts";
@@ -63,6 +64,8 @@ const ALLOWED_KEYS = [
   "conflicts_through",
   "files_through",
   "lineage_through",
+  // `carriedSettings` chooses among these.
+  ...SETTING_KEYS,
 ];
 
 /** An index holds no code that a write would run, and the projection has one for each indexed field. */
@@ -80,6 +83,7 @@ export function checkCopy({ folder, clusterId }: CheckCopy, report: Report): voi
   );
   const store = openSqliteStore({ folder: staging, durability: "full", now: Date.now });
   try {
+    store.settings.write(carriedSettings(store.settings.read()));
     store.renewIdentity();
     // The initial sync brings what has changed since the copy, and users wait for it.
     store.transaction(() => store.writePhase("filling"));

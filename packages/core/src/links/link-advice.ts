@@ -52,7 +52,7 @@ const HTTP_ADVICE: readonly (readonly [RegExp, string])[] = [
   [/^HTTP_3/, "Use the address from the redirect, with ws:// or wss://."],
   [
     /^HTTP_403$/,
-    "Authenticate this peer with `yarrow invite` or --trust; the remote peer's log gives the reason. If a proxy sent the response, let peer links through it.",
+    "Give both peers the same --key, or authenticate this one with `yarrow invite` or --trust. On a trusted network, the remote peer can take --insecure-links instead. Its log gives the reason. If a proxy sent the response, let peer links through it.",
   ],
   [/^HTTP_40[17]$/, "A proxy in front of the peer requires authentication. Let peer links through it."],
   [

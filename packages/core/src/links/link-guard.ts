@@ -6,7 +6,7 @@ import type { IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
 import { TLSSocket } from "node:tls";
 import { sourceOf } from "../auth/admission-guard.ts";
-import { admit } from "../auth/admission.ts";
+import { admit, isDirect } from "../auth/admission.ts";
 import type { Admission, AdmissionSettings, Connection } from "../auth/admission.ts";
 import type { Proxies } from "../auth/proxies.ts";
 import { isLoopback } from "../base/network/host-port.ts";
@@ -18,12 +18,19 @@ import { isLocalConnection, LOCAL_PROOF_HEADER, LocalProofs, NO_EVIDENCE } from 
 import type { LocalEvidence } from "../members/local-proof.ts";
 import { NO_TLS_HEADER, writeNoTlsProof } from "./no-tls-proof.ts";
 
+/** Whether the data folder has admitted links from other users or machines without a key. */
+export interface KeylessLinks {
+  readonly haveOccurred: boolean;
+  readonly record: () => void;
+}
+
 export interface LinkGuardOptions {
   readonly folder: string;
   readonly listen: HostPort | undefined;
   readonly authorize: unknown;
   /** Links are then checked as they were with the login. */
-  readonly lacksLogin?: boolean;
+  readonly hasLostLogin?: () => boolean;
+  readonly keyless?: KeylessLinks;
   readonly insecure: boolean;
   readonly insecureLinks: boolean;
   /** The addresses that the operator gave. */
@@ -55,8 +62,9 @@ export interface LinkVerdict {
 
 export type IncomingEndpoint = "listener" | "embedded" | "single-document";
 
-const REMEDY = "authenticate peers with `yarrow invite`, or list their keys with --trust (option trust)";
-const NO_CREDENTIAL = `this peer requires a credential for links; ${REMEDY}`;
+const REMEDY =
+  "give all peers the same --key (option key), or authenticate them with `yarrow invite` or --trust (option trust)";
+const NO_CREDENTIAL = `this peer requires a credential for links; ${REMEDY}; on a trusted network, --insecure-links (option insecureLinks) admits any peer`;
 const SINGLE_DOCUMENT = "this address serves a single document and does not accept peer links";
 const FULL_ACCESS = "and then read and write every document";
 /** Rejected peers redial, so rejections are logged at most this often. */
@@ -84,9 +92,10 @@ export class LinkGuard {
 
   /** The current settings. They change when the cluster gets an owner. */
   readonly settings = (): AdmissionSettings => {
-    const { authorize, lacksLogin = false, insecure, insecureLinks } = this.#options;
+    const { authorize, hasLostLogin, keyless, insecure, insecureLinks } = this.#options;
     const checksKeys = this.#credentials.roleOf !== undefined;
-    return { authenticates: authorize !== undefined || lacksLogin, checksKeys, insecure, insecureLinks };
+    const authenticates = authorize !== undefined || hasLostLogin?.() === true;
+    return { authenticates, checksKeys, insecure, insecureLinks, hasKeylessLinks: keyless?.haveOccurred === true };
   };
 
   /** Replaces the addresses that the operator gave. */
@@ -105,12 +114,15 @@ export class LinkGuard {
   /** Judges an upgrade request for a link. Never rejects. */
   async incoming(request: IncomingMessage, endpoint: IncomingEndpoint): Promise<LinkVerdict> {
     const source = sourceOf(request, this.#options.proxies);
-    const { admission, evidence } = await this.#judge({ kind: "link", endpoint, source, proof: "none" }, request);
+    const connection: Connection = { kind: "link", endpoint, source, proof: "none" };
+    const { admission, evidence } = await this.#judge(connection, request);
     if (admission === "refused") {
       const refusal = endpoint === "single-document" ? SINGLE_DOCUMENT : NO_CREDENTIAL;
       this.#logRefusal(refusal, request);
       return { refusal };
     }
+    const isKeyless = (admission === "open" || admission === "insecure") && evidence.proof !== "same-user";
+    if (isKeyless && isDirect({ ...connection, proof: evidence.proof })) this.#options.keyless?.record();
     // The header names the data folder, so only a peer of the same user gets it.
     const local = evidence.proof === "same-user" ? this.#proofs.write(request.socket, "acceptor") : undefined;
     const reply = local === undefined ? [] : [`${LOCAL_PROOF_HEADER}: ${local}`];
@@ -166,11 +178,12 @@ export class LinkGuard {
   }
 
   #exposure(): string | undefined {
-    const { authenticates, checksKeys, insecure, insecureLinks } = this.settings();
+    const { authenticates, checksKeys, insecure, insecureLinks, hasKeylessLinks } = this.settings();
     if (!authenticates || checksKeys) return undefined;
     if (insecureLinks)
       return `with --insecure-links, any peer can link without a key, even through a proxy, ${FULL_ACCESS}`;
-    if (insecure) return `with --insecure, any peer that connects directly can link without a key, ${FULL_ACCESS}`;
+    if (insecure && hasKeylessLinks === true)
+      return `this data folder has linked without a key, so with --insecure any peer that connects directly still can, ${FULL_ACCESS}`;
     if (this.#unverified.size === 0) return undefined;
     return `any peer that answers at ${[...this.#unverified].join(", ")} can link without a key, ${FULL_ACCESS}`;
   }

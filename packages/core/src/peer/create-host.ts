@@ -16,6 +16,7 @@ import {
   spaceNameProblem,
 } from "../scopes/space-name.ts";
 import { withSnapshot } from "../store/connections/snapshots.ts";
+import { applyStoredAdmission } from "./stored-settings.ts";
 import { followInvitation } from "./join.ts";
 import { createCredentials, TrustedKeys } from "../members/credentials.ts";
 import { checkInvitation, checkParts, checkRole, checkText, checkUrls, invalid, mustBe } from "./options.ts";
@@ -25,6 +26,8 @@ import { Listener } from "../server/listener.ts";
 import { Host } from "../spaces/host.ts";
 import type { SpacePlan } from "../spaces/space.ts";
 import type { Plans } from "../spaces/space-set.ts";
+import { readMetaCopy } from "../store/damage/meta-copy.ts";
+import { settingsIn } from "../store/metadata/settings-rows.ts";
 import { refuseHalfRestored } from "../store/database-file.ts";
 import { lockFolders } from "../store/startup/lock.ts";
 import { registerHost } from "../settling/replicas.ts";
@@ -43,7 +46,8 @@ interface Process {
 const SPACE_OPTIONS = { peer: true, peers: true, role: true, closed: true, join: true, trust: true } as const;
 
 /** Errors: as `createPeer`, except that those of a single space appear in the status instead. */
-export async function openHost(given: PeerOptions, options: CheckedOptions, open: OpenPeer): Promise<InternalPeer> {
+export async function openHost(given: PeerOptions, checked: CheckedOptions, open: OpenPeer): Promise<InternalPeer> {
+  const options = withStoredAdmission(checked, Object.keys(given.spaces ?? {}));
   const { folder, log, archive } = options;
   const process = { options, clusterName: given.cluster, open, isRunning: false };
   const plans = planSpaces(given.spaces as SpaceList, process);
@@ -76,6 +80,16 @@ export async function openHost(given: PeerOptions, options: CheckedOptions, open
     await (host?.abandon() ?? listener.close().then(unlock));
     throw error;
   }
+}
+
+/** Takes the values of the first set that has any. Their copy is read, because its database is not open yet. */
+function withStoredAdmission(options: CheckedOptions, names: readonly string[]): CheckedOptions {
+  const spaces = names.filter((name) => spaceNameProblem(name) === undefined);
+  for (const folder of [...spaces.map((name) => spaceFolder(options.folder, name)), options.folder]) {
+    const copy = readMetaCopy(folder);
+    if (copy !== undefined) return applyStoredAdmission(options, settingsIn(copy));
+  }
+  return options;
 }
 
 /**

@@ -51,8 +51,8 @@ export function joinCluster(members: Members, store: Store, options: CheckedOpti
 }
 
 /** Peers do not check what they receive from each other, so one writer without rules undoes those of all others. */
-function requireRules({ join, role, hasRules, waivesRules }: CheckedOptions): void {
-  if (join?.hasRules !== true || hasRules || waivesRules) return;
+function requireRules({ join, role, hasRules, waived }: CheckedOptions): void {
+  if (join?.hasRules !== true || hasRules || waived.includes("validate")) return;
   if (join.permission.role === "follower" || role === "follower") return;
   throw new YarrowError(
     "YARROW_CONFIG_INVALID",

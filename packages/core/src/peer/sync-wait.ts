@@ -13,7 +13,7 @@ import type { PeerContext } from "./peer-context.ts";
 
 const POLL_MS = 20;
 const SKIP = "To serve without the cluster's documents, run `yarrow link skip-sync` or call peer.skipInitialSync().";
-const NO_CLUSTER =
+export const NO_CLUSTER =
   "If its cluster has a name, restart it with that name (--cluster, option cluster), and run `yarrow link skip-sync`. " +
   "If it begins a new cluster, restart it without --peer (option peers), or give all new peers the same --cluster.";
 

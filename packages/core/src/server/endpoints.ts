@@ -3,10 +3,11 @@
  * its admission guard, origin check and TLS here. The policy itself is in `auth/admission.ts`.
  */
 import type { IncomingMessage, ServerResponse } from "node:http";
-import { YarrowError } from "@yarrow/protocol";
+import { describeMissing, MARK_NAMES, PROTECTIONS, YarrowError } from "@yarrow/protocol";
 import { REPLICA_DEFAULTS } from "@yarrow/replica";
 import type { ReplicaConfig } from "@yarrow/replica";
 import type { Authorize } from "../api/auth.ts";
+import type { Peer } from "../api/peer.ts";
 import type { PeerStatus } from "../api/status.ts";
 import { ClientGuard } from "../auth/admission-guard.ts";
 import { OriginGuard } from "../auth/origins.ts";
@@ -74,12 +75,14 @@ const UPGRADE_LOST =
 export class Endpoints {
   readonly #parts: EndpointParts;
   readonly #backend: Backend;
+  readonly #peer: Peer;
   /** Guards HTTP requests from the embedding program's server. Undefined until {@link open}. */
   #embedded: Guards | undefined;
   readonly #httpSessions = new HttpSessions();
   #stopTls: (() => void) | undefined;
 
-  constructor(parts: EndpointParts, backend: Backend) {
+  constructor(parts: EndpointParts, backend: Backend, peer: Peer) {
+    this.#peer = peer;
     this.#backend = backend;
     this.#parts = parts;
   }
@@ -112,7 +115,8 @@ export class Endpoints {
       authentication,
       router,
       hasSpaces: router !== undefined,
-      notReady: backend.notReady,
+      notReady: (maxLagMs, space) => backend.notReady(maxLagMs, space) ?? this.#missingProtection(space),
+      loginRefusal: () => (backend.lacksLogin() ? describeMissing("auth") : undefined),
       measureLag: backend.measureLag,
       diskRefusal: backend.diskRefusal,
       identityOf: backend.identityOf,
@@ -154,6 +158,16 @@ export class Endpoints {
   /** Stops watching the certificate files. */
   close(): void {
     this.#stopTls?.();
+  }
+
+  /** One space that lacks a protection is enough, because a rolling update must stop at the first such process. */
+  #missingProtection(space: string | undefined): string | undefined {
+    const isOfSpace = space !== undefined && this.#backend.router !== undefined;
+    const { problems } = (isOfSpace ? this.#peer.space(space) : this.#peer).status();
+    const missing = MARK_NAMES.map((name) => PROTECTIONS[name]).find(
+      (mark) => "refusesClients" in mark && problems.some(({ part }) => part === mark.problem),
+    );
+    return missing && `the ${missing.noun} is missing`;
   }
 
   #guards(endpoint: Guards["endpoint"]): Guards {

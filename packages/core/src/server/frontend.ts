@@ -57,7 +57,7 @@ export class ProcessFrontend implements Frontend {
   constructor(parts: FrontendParts, backend: Backend, peer: InternalPeer) {
     this.#parts = parts;
     this.#backend = backend;
-    this.#endpoints = new Endpoints(parts, backend);
+    this.#endpoints = new Endpoints(parts, backend, peer);
     const { admin: address, folder, serveRegardless } = parts.options;
     const { operatorApi: sources, problems } = backend;
     const keys = (): AdminKeys => ({ token: readAdminToken(folder), isOpen: () => !backend.isProtected() });

@@ -32,6 +32,7 @@ import {
   CLOSE_EXPIRED,
   CLOSE_GOING_AWAY,
   CLOSE_NAME_INVALID,
+  CLOSE_TRY_LATER,
   Denials,
   refusalByDisk,
 } from "../sessions/rejections.ts";
@@ -81,6 +82,8 @@ export interface UpgradeTargets {
   readonly router?: ClientRouter | undefined;
   /** Why the peer's disk keeps clients out, if it does. With spaces, the router refuses their documents instead. */
   readonly diskRefusal?: (() => string | undefined) | undefined;
+  /** A connection that was admitted during the initial sync may ask for documents after a login has become known. */
+  readonly loginRefusal?: () => string | undefined;
   /** What a device is told when it opens a document that is not refused. */
   readonly identityOf: (user: string | undefined, name: string, space: string | undefined) => string;
   /** Returns why a client is rejected before authentication, or undefined. */
@@ -396,6 +399,8 @@ function locate(request: AskingRequest, via: Place, { router }: UpgradeTargets):
 }
 
 function refusalOf(name: string, space: string | undefined, targets: UpgradeTargets): Refusal | undefined {
+  const reason = targets.loginRefusal?.();
+  if (reason !== undefined) return { code: CLOSE_TRY_LATER, reason };
   return refusalByDisk(targets.diskRefusal?.()) ?? targets.router?.refusal(name, space);
 }
 

@@ -7,9 +7,10 @@ import { Proxies } from "../../src/auth/proxies.ts";
 
 const OFF = { authenticates: false, checksKeys: false, insecure: false, insecureLinks: false };
 const AUTH = { ...OFF, authenticates: true };
-const COLUMNS = [OFF, { ...OFF, insecure: true }, AUTH, { ...AUTH, insecure: true }, { ...AUTH, insecureLinks: true }];
+const KEYLESS = { ...AUTH, insecure: true, hasKeylessLinks: true };
+const COLUMNS = [OFF, { ...OFF, insecure: true }, AUTH, KEYLESS, { ...AUTH, insecureLinks: true }];
 
-// The results are for: no settings, insecure, auth, auth + insecure, auth + insecureLinks.
+// The results are for: no settings, insecure, auth, auth + insecure after keyless links, auth + insecureLinks.
 const TABLE = `
   client  listener         loopback  none          open     open     token      token      token
   client  listener         network   none          open     open     token      token      token
@@ -63,6 +64,12 @@ describe("in every combination", () => {
     const unproved = resultsOf((one) => isDefault(one) && one.endpoint !== "configured" && one.proof !== "same-user");
     expect(unproved).toEqual(new Set(["token", "trusted-key", "refused"]));
     expect(resultsOf((one) => one.authenticates && one.kind === "client")).toEqual(new Set(["token"]));
+  });
+
+  it("[AUT1303] with authentication, insecure by itself admits nothing more", () => {
+    const authenticating = all.filter((one) => one.authenticates);
+    const without = authenticating.map((one) => admit(one, { ...one, insecure: false }));
+    expect(authenticating.map((one) => admit(one, one))).toEqual(without);
   });
 
   it("a connection for a single document never becomes a link", () => {

@@ -99,7 +99,9 @@ describe("[AUT30] the manual's table of peer links", () => {
     ensureKeyFile(key);
     const shared = await startPeer({ ...AUTH, key, insecure: true, insecureLinks: true });
     cells.push((await CALLERS[caller](shared, ANY_REFUSAL)) ? "yes" : "no");
-    expect(page).toContain(`| ${caller} | ${cells.join(" | ")} |`);
+    const [open, auth, authAndInsecure, ...others] = cells;
+    expect(authAndInsecure).toBe(auth);
+    expect(page).toContain(`| ${caller} | ${[open, auth, ...others].join(" | ")} |`);
   });
 });
 
@@ -186,16 +188,22 @@ describe("incoming links", () => {
 
 describe("warnings", () => {
   it.each([
-    [{ insecure: true }, "--insecure,"],
+    [{ insecure: true }, "with --insecure any peer"],
     [{ insecureLinks: true }, "--insecure-links,"],
   ])("%j is reported in the log and the status, unless keys are checked", async (options, flag) => {
+    const data = temporaryFolder();
+    const earlier = await startPeer({ ...AUTH, data, insecureLinks: true });
+    await CALLERS["another machine, direct"](earlier);
+    await earlier.close();
     const lines = [];
-    const peer = await startPeer({ ...AUTH, ...options, log: (line) => lines.push(line) });
+    const log = (line) => lines.push(line);
+    const peer = await startPeer({ ...AUTH, ...options, data, discovery: false, log });
     expect(warningOf(peer)).toContain(flag);
     expect(lines.filter(({ level }) => level === "warn")).toMatchObject([{ fields: { detail: warningOf(peer) } }]);
     const trust = join(temporaryFolder(), "trusted");
     writeFileSync(trust, `writer ${formatKey(readPublicKey(temporaryFolder()))}\n`);
-    expect(warningOf(await startPeer({ ...AUTH, ...options, trust }))).toBeUndefined();
+    await peer.close();
+    expect(warningOf(await startPeer({ ...AUTH, ...options, data, trust }))).toBeUndefined();
     expect(warningOf(await startPeer(options))).toBeUndefined();
   });
 });

@@ -61,7 +61,7 @@ describe("the list", () => {
     // Neither call waits for the other.
     await Promise.all([
       host.setSpaces({ stays: {}, leaves: { peer: [] } }),
-      host.setSpaces({ stays: {}, leaves: {}, comes: {} }),
+      host.setSpaces({ stays: {}, leaves: {}, comes: { role: "writer" } }),
     ]);
     await until(async () => (await textOf(host, "leaves/a")) === "typed and kept");
     expect(host.space("comes").role).toBe("writer");

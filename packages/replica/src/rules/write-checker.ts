@@ -82,6 +82,7 @@ export interface Verdict {
 
 export interface WriteCheckerParts {
   readonly rules?: Rules | undefined;
+  readonly lacksRules?: (() => boolean) | undefined;
   readonly store: Store;
   readonly catalog: Catalog;
   readonly encoder: Encoder;
@@ -127,6 +128,8 @@ const CROWDED: Refusal = {
   code: "YARROW_PEER_BUSY",
   detail: "streams use the memory for checking it; try again later",
 };
+/** It is temporary, so that clients keep their edits and send them again. */
+const RULES_MISSING: Refusal = { code: "YARROW_PEER_BUSY", detail: "this peer lacks its rules; try again later" };
 const DAMAGED: Refusal = { code: "YARROW_DOCUMENT_QUARANTINED", detail: "the document is damaged on this peer" };
 const LOST: Refusal = { code: "YARROW_DOCUMENT_QUARANTINED", detail: AWAITS_REFILL };
 
@@ -159,14 +162,18 @@ export class WriteChecker {
     this.#views = new ViewCache(parts.store, parts.catalog, this.#budget);
   }
 
+  /** Missing rules might cover any name. */
   covers(name: string): boolean {
-    return this.#parts.rules?.covers(name) === true && !isReservedName(name);
+    const { rules, lacksRules } = this.#parts;
+    return (rules?.covers(name) ?? lacksRules?.()) === true && !isReservedName(name);
   }
 
   /** Judges a write against the stored and staged state of its document, and changes neither. */
   check(staged: StagedChange, write: CheckedWrite, now: number): Verdict {
     const { name } = staged.entry;
     if (write.by === "peer" || !this.covers(name)) return UNCHECKED;
+    if (this.#parts.rules === undefined)
+      return write.by.isOperator === true || isKnown(staged.entry, write) ? UNCHECKED : { refusal: RULES_MISSING };
     const verdict = this.#decide(staged, write, write.by, now);
     if (verdict.refusal?.code === "YARROW_WRITE_REFUSED")
       this.#parts.emit({ type: "observe", fact: { kind: "write-refused", name } });
@@ -355,6 +362,10 @@ export class WriteChecker {
   #reportMemory({ name }: Entry): void {
     this.#parts.emit({ type: "observe", fact: { kind: "rules-lack-memory", name } });
   }
+}
+
+function isKnown({ alive, lattice }: Entry, { update, isNew }: CheckedWrite): boolean {
+  return alive && isNew !== true && update !== undefined && lattice.covers(contributionOf(update));
 }
 
 function fits(bytes: number, update: Uint8Array | undefined): boolean {
