@@ -7,7 +7,8 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { parse } from "yaml";
 import { spaceNameProblem } from "@yarrow/core/src/scopes/space-name.ts";
 import { ROUTES } from "@yarrow/core/src/http/route-list.ts";
-import { CONFIG_KEYS } from "../../src/config/config-schema.ts";
+import { PROTECTION_NAMES } from "@yarrow/protocol";
+import { CONFIG_KEYS, variableOf } from "../../src/config/config-schema.ts";
 import { CHART } from "./cluster.ts";
 import { render } from "./render.ts";
 
@@ -174,6 +175,16 @@ describe("values", () => {
       YARROW_RESTORE_IF_EMPTY: "true",
     });
     expect(pod().containers[0].envFrom).toEqual([{ secretRef: { name: "s3" } }]);
+  });
+
+  test("[STO1304] every protection is stated, so that a removed value does not stay in the data folders", async () => {
+    const { env } = await render({ settings: { "backup-dir": "/data/backups", copies: 1 } });
+    const unstated = PROTECTION_NAMES.filter((key) => env()[variableOf(key)] === undefined);
+    // The list of origins is remembered only by a peer without a login.
+    expect(unstated).toEqual(["allow-origin"]);
+    expect(env()).toMatchObject({ YARROW_COPIES: "1", YARROW_VALIDATE: "none", YARROW_ARCHIVE: "none" });
+    const { pod } = await render({ extraEnv: [{ name: "YARROW_ROLE", value: "follower" }] });
+    expect(pod().containers[0].env.filter(({ name }) => name === "YARROW_ROLE")).toHaveLength(1);
   });
 
   test("[RULE15] the rules reach the pods of every group unchanged, and new ones replace the pods", async () => {

@@ -68,6 +68,27 @@ the pods one by one, and a pod that restarts during an upgrade keeps the setting
   "auth" "/etc/yarrow/auth/auth.yaml"
   "catch-up" true
 -}}
+{{- /* A data folder remembers a protection that is left out, so a value that was removed is stated as its default. */ -}}
+{{- $defaults := dict
+  "history" "1d"
+  "keep-deleted" false
+  "authors" false
+  "role" "writer"
+  "copies" 0
+  "when-missing" "wait"
+  "copies-timeout" "10s"
+  "hocuspocus" true
+  "validate" "none"
+  "load-url" "none"
+  "store-url" "none"
+  "archive" "none"
+  "backup-dir" "none"
+-}}
+{{- if hasKey $values.settings "backup-dir" }}{{ $_ := merge $defaults (dict "backup-every" "1h" "backup-keep" 48) }}{{ end -}}
+{{- range $key, $value := $defaults -}}
+  {{- $variable := printf "\"YARROW_%s\"" ($key | upper | replace "-" "_") -}}
+  {{- if not (contains $variable (toJson $values.extraEnv)) }}{{ $_ := set $settings $key $value }}{{ end -}}
+{{- end -}}
 {{- /* The chart lists every pod. Discovery would only add the pods that were removed, and report them as unreachable. */ -}}
 {{- $hasOtherPeers := or $values.owner $values.settings.peer -}}
 {{- range $values.spaces }}{{ $hasOtherPeers = or $hasOtherPeers .peer }}{{ end -}}
