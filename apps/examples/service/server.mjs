@@ -3,6 +3,7 @@ import { createServer } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createPeer } from "@yarrow/core";
 import express from "express";
+import { authorize, validate } from "./protections.mjs";
 
 const { DATA = "./data", HOST = "127.0.0.1", PORT = 8080, PEER_PORT = 4321, PEER_KEY, PEERS, STOP_MS } = process.env;
 
@@ -13,6 +14,8 @@ const peer = await createPeer({
   key: PEER_KEY,
   listen: `${HOST}:${PEER_PORT}`,
   peers: PEERS?.split(",") ?? [],
+  authorize,
+  validate,
 });
 
 // A real service would authenticate these requests.
