@@ -17,7 +17,7 @@ import type { Browser } from "playwright-core";
 const SYSTEM_CHROMIUM = "/usr/bin/chromium";
 
 /** The sandbox is off because CI runs as root. Background networking and QUIC are off because all pages are local. */
-const FLAGS = [
+export const FLAGS = [
   "--headless",
   "--no-sandbox",
   "--disable-gpu",

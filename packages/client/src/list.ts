@@ -10,6 +10,7 @@ import type { Peers } from "./net/peers.ts";
 import { notFromPeer } from "./net/requester.ts";
 import type { RequestError } from "./net/requester.ts";
 import type { Token } from "./net/token.ts";
+import type { StoreOwner } from "./storage/store-owner.ts";
 import type { UserStorage } from "./storage/user-storage.ts";
 import { LIST_PAGE_NAMES, PAUSE_MS, POLL_MS, RESPONSE_MS, SHORT_POLL_MS_MAX } from "./wire/limits.ts";
 
@@ -51,8 +52,9 @@ export class LiveList extends Store<ListState> implements DocumentList {
     void storage
       ?.copies(prefix)
       .catch(() => [])
-      .then((names) => {
-        if (this.#abort.signal.aborted) return;
+      .then(async (names) => {
+        await peers.owner!.read;
+        if (this.#abort.signal.aborted || !peers.owner!.grants(prefix)) return;
         for (const name of names) documents.set(name, { name });
         this.#publish();
       });
@@ -78,6 +80,13 @@ export class LiveList extends Store<ListState> implements DocumentList {
     for (const name of this.#documents.keys()) if (name.startsWith(prefix)) this.#documents.delete(name);
     if (this.#documents.size < size) this.#publish();
     if (isWithin) this.close();
+  }
+
+  /** Hides names that may be those of the store's earlier user, until a peer lists them. */
+  checkGrant(owner: StoreOwner): void {
+    if (this.state.connection === "connected" || owner.grants(this.#prefix)) return;
+    this.#documents.clear();
+    this.#publish();
   }
 
   close(): void {

@@ -1,11 +1,12 @@
 /**
- * What a logout does about unsent work. It needs neither the outbox nor the code for records and files.
+ * What a logout does about unsent work. It finds that without the code for records and files, and starts what the page has.
  *
  * Invariants
  *
  * 1. The store is checked after the user's clients have closed, so that no work can arrive behind the check.
  * 2. A database that cannot be read counts as unsent work.
  */
+import { starters } from "./base/unsent.ts";
 import type { ClientInternals } from "./document/internals.ts";
 import { inspectCopies } from "./document/offline-copy.ts";
 import { sendStoredCopies } from "./document/stored-copies.ts";
@@ -19,11 +20,17 @@ export function sendLastWork(client: ClientInternals, isSending: () => boolean):
   const { storage } = client;
   // Another tab may be sending the records and files for which this one has no code.
   const isStored = async (): Promise<boolean> =>
-    !!storage && hasAny(storage, await listPrivateDatabases(storage), [...UNSENT_RECORDS, ...UNSENT_FILES]);
+    !!storage &&
+    listPrivateDatabases(storage)
+      .then((existing) => hasAny(storage, existing, [...UNSENT_RECORDS, ...UNSENT_FILES]))
+      .catch(() => false);
   const send = async (): Promise<void> => {
+    client.emit("leaving");
     client.reconnect();
+    if ((await isStored()) && !client.isClosed)
+      await Promise.all(Object.values(starters).map((start) => start(client as never)));
     await sendStoredCopies(client);
-    while (!client.isClosed && ((await isStored().catch(() => false)) || isSending())) await pause(TICK_MS);
+    while (!client.isClosed && ((await isStored()) || isSending())) await pause(TICK_MS);
   };
   return new Promise((resolve) => {
     const timer = setTimeout(resolve, LOGOUT_SEND_MS);

@@ -1,12 +1,15 @@
 /** `@yarrow/client/outbox`: lists and sends everything on the device that no peer has yet. */
 import type { Client, ClientDocument, ClientError } from "./base/api.ts";
 import { clientClosed, clientError } from "./base/store.ts";
+import { starters } from "./base/unsent.ts";
 import type { ClientInternals } from "./document/internals.ts";
 import type { Outbox, OutboxItem } from "./outbox/api.ts";
 import { removeFromDevice } from "./outbox/forget.ts";
 import { SharedOutbox } from "./outbox/shared-outbox.ts";
 
 export type * from "./outbox/api.ts";
+
+starters.outbox = outbox;
 
 /** Sends all of the user's unsent work, whether or not it is open. Each call needs its own `close()`. Errors: closed. */
 export function outbox(client: Client): Outbox {

@@ -146,6 +146,28 @@ describe("a device's store", () => {
     expect((await ordersAt(peer))["orders/1"]).toEqual({ open: true, new: true });
   });
 
+  it.for([
+    ["current", current, previous],
+    ["previous", previous, current],
+  ])("[API42] has the %s release's patches of a large record, which the other sends", async ([, writer, sender]) => {
+    const { peer, wire, offline, tabs } = await startOffline(writer);
+    const [{ client, orders }] = tabs;
+    const text = "text".repeat(5_000);
+    await peer.writeRecords([{ name: "orders/3", value: { text } }]);
+    wire.mode = "up";
+    client.reconnect();
+    await until(() => orders.state.records.length === 3);
+    wire.cut();
+    await until(() => orders.state.connection === "offline");
+    for (const key of ["a", "b", "c"]) await orders.patch("orders/3", { [key]: true, last: key });
+    client.close();
+
+    wire.mode = "up";
+    await sender.outbox(openPage(sender, wire, offline)).saved();
+    expect((await ordersAt(peer))["orders/3"]).toEqual({ text, a: true, b: true, c: true, last: "c" });
+    expect(await peer.conflicts()).toEqual([]);
+  });
+
   it("[API42] loses its unsent patches at a logout in the previous release", async () => {
     const { offline, tabs } = await startOffline(previous, current);
     await tabs[1].orders.patch("orders/1", { note: "private" });

@@ -5,8 +5,8 @@ export type RecordNews = { readonly name: string } &
   /** A peer has reported the end of a record that the device had. It may have been renamed. */
   (
     | { readonly kind: "ended" }
-    /** The patch with this signature will not be sent. */
-    | { readonly kind: "dropped"; readonly signature: number }
+    /** The patch with this signature will not be sent. If it is `abandoned`, no peer has ever seen its draft. */
+    | { readonly kind: "dropped" | "abandoned"; readonly signature: number }
     /** That patch has left the queue in any way. `writers` are those of the record on which it was sent. */
     | { readonly kind: "settled"; readonly signature: number; readonly writers: readonly number[] }
     /** A peer lacks this state, and the device is about to give it back. */

@@ -58,6 +58,11 @@ export function corsHint(url: string, error: unknown): string {
     : "";
 }
 
+/** Describes a response that is not a peer's. Some proxies answer 404 to the encoded slash in a document's name. */
+export function foreignAnswer(status: number): string {
+  return `${status} from a server that is not a peer${status === 404 ? "; a proxy must allow %2F in paths" : ""}`;
+}
+
 export function clientClosed(): ClientError {
   return clientError("closed", "the client is closed");
 }

@@ -26,6 +26,12 @@ export interface OutboxItem {
 
 export type PartKind = "record" | "file";
 
+/**
+ * The functions that make a client send its stored records or files. Each entry point adds its own when a page imports it.
+ * The client cannot import them, because a bundler may then put their code into every page.
+ */
+export const starters: Partial<Record<PartKind | "outbox", (client: never) => unknown>> = {};
+
 /** With it, work counts as stored while a working store is writing it. */
 export type Trust = "trust writes";
 

@@ -4,6 +4,7 @@ import type { ClientInternals } from "../document/internals.ts";
 import { newCopyId } from "../document/offline-copy.ts";
 import type { Token } from "../net/token.ts";
 import type { Forgotten } from "../storage/forgotten.ts";
+import type { StoreOwner } from "../storage/store-owner.ts";
 import type { UserStorage } from "../storage/user-storage.ts";
 import { Requests } from "./requests.ts";
 
@@ -21,6 +22,7 @@ export interface Environment {
   newRequests(prefix: string, token: Token): Requests;
   /** It also has the channels to other tabs. Undefined without the option `offline`. */
   readonly storage: UserStorage | undefined;
+  readonly owner: StoreOwner | undefined;
   readonly forgotten: Forgotten;
 }
 
@@ -36,6 +38,7 @@ export function environmentOf(client: ClientInternals): Environment {
     newToken: (prefix) => client.tokens.forScope({ prefix }),
     newRequests: (prefix, token) => new Requests(client, token, prefix),
     storage: client.storage,
+    owner: client.peers.owner,
     forgotten: client.forgotten,
   };
 }

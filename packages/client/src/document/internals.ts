@@ -11,7 +11,7 @@ import type { Unmerged } from "./unmerged.ts";
 
 /**
  * It emits `closed` after it has ended its documents, `elsewhere` with another tab's message about a document that is not
- * open here, `online` when the network may be back, and `record` with the name of a record that one of its collections
+ * open here, `online` when the network may be back, `leaving` when a logout begins to send, and `record` with the name of a record that one of its collections
  * has written.
  */
 export interface ClientInternals extends Omit<Required<Client>, "on">, Emitter {

@@ -4,6 +4,7 @@ import { clientClosed, clientError } from "../base/store.ts";
 import { isFull } from "../storage/backend.ts";
 import { watchForgotten } from "../storage/forgotten.ts";
 import type { Forgotten } from "../storage/forgotten.ts";
+import type { StoreOwner } from "../storage/store-owner.ts";
 import { asBlob, hasBlobs, isReadable, urlOf } from "./bytes.ts";
 import type { FileData } from "./bytes.ts";
 import type { Downloader } from "./downloader.ts";
@@ -12,6 +13,7 @@ import { within } from "./requests.ts";
 import type { Content, FileStore, KeptFile } from "./store.ts";
 
 interface CacheOwner {
+  readonly storeOwner: StoreOwner | undefined;
   /** The writers of the document that the page has under this name, if it has one. */
   writersOf(name: string): readonly number[] | undefined;
   isUnsent(id: string): boolean;
@@ -55,7 +57,7 @@ export class FileCache {
   /** Keeps a file that a peer has; see `FileStore.keep`. If it does not fit, it is downloaded again when it is needed. */
   async keep(key: string, name: string, content: Content, isSent = false): Promise<void> {
     const store = this.#store;
-    this.#hold(key, name, content);
+    this.hold(key, name, content);
     await store?.keep(key, name, content, isSent).catch(async (error: unknown) => {
       if (isFull(error)) await (isSent ? store.remove(key) : store.removeCopy(key)).catch(() => {});
     });
@@ -115,22 +117,28 @@ export class FileCache {
     if (own && own.etag === undefined) return this.#show(id, name, own);
     const key = own ? id : `${id} ${name}`;
     const known = own ?? (await this.#findCopy(name, id));
+    const { storeOwner } = this.#owner;
+    await storeOwner?.read;
+    const isInherited = (): boolean => !!storeOwner?.heir && storeOwner.heir !== known?.heir;
 
     let isGone: boolean | undefined;
     const refresh = async (): Promise<Content> => {
       const result = await this.#downloader.download(name, id, known);
       assertWanted();
       if ("blob" in result) {
-        const content = { ...result, writers: this.#owner.writersOf(name) ?? result.writers };
+        const content = { ...result, writers: this.#owner.writersOf(name) ?? result.writers, heir: storeOwner?.heir };
         return within(STORE_WAIT_MS, this.keep(key, name, content), undefined).then(() => content);
       }
       if (own?.origin && own.origin.cluster === result.unknownIn) this.#owner.giveBack(name, id, own);
       ({ isGone } = result);
-      if (isGone) await this.#forgetCopy(key);
+      // That the heir may not read the file says nothing about the earlier user's copy.
+      if (isGone && !(isInherited() && result.error.code === "denied")) await this.#forgetCopy(key);
       throw result.error;
     };
-    const confirmed = refresh().catch((error: Error) => (known && !isGone ? known : Promise.reject(error)));
-    const content = await (known ? within(CONFIRM_MS, confirmed, known) : confirmed);
+    const confirmed = refresh().catch((error: Error) =>
+      known && !isGone && !isInherited() ? known : Promise.reject(error),
+    );
+    const content = await (known && !isInherited() ? within(CONFIRM_MS, confirmed, known) : confirmed);
     assertWanted();
     return this.#show(key, name, content);
   }
@@ -173,7 +181,7 @@ export class FileCache {
   async #show(key: string, name: string, content: Content): Promise<string> {
     const blob = this.#held.get(key)?.url ? content.blob : await asBlob(content.blob);
     if (this.#isClosed) throw clientClosed();
-    const held = this.#hold(key, name, content);
+    const held = this.hold(key, name, content);
     const made = held.url ?? urlOf(blob);
     // An object URL is noted at once, so that it is always revoked.
     const url = typeof made === "string" ? made : await made;
@@ -182,7 +190,8 @@ export class FileCache {
     return url;
   }
 
-  #hold(key: string, name: string, content: Content): Held {
+  /** Keeps content in this page's memory, within the limits of shown files. */
+  hold(key: string, name: string, content: Content): Held {
     const { blob, etag } = content;
     const earlier = this.#held.get(key);
     const isSame = earlier && (earlier.etag === undefined || etag === undefined || earlier.etag === etag);

@@ -56,7 +56,8 @@ export class Downloader {
     if (received.bytes && this.#interrupted.set(key, received).size > PARTIAL_DOWNLOADS_MAX)
       this.#interrupted.delete(this.#interrupted.keys().next().value!);
     if (errors.some(needsLogin)) return { error: errors.find(needsLogin)! };
-    const reason = errors.findLast(({ reply }) => reply)?.reply?.error ?? "no peer answered";
+    const foreign = errors.findLast(({ status }) => status)?.message;
+    const reason = errors.findLast(({ reply }) => reply)?.reply?.error ?? foreign ?? "no peer answered";
     const error = clientError("unavailable", `cannot get the file ${id} of ${name}: ${reason}`, errors.at(-1));
     if (errors.every(({ reply }) => reply?.unknown))
       return { error, unknownIn: errors[0]!.headers!.get("yarrow-cluster") ?? undefined };

@@ -7,7 +7,7 @@
  * answer if it has given one.
  */
 import { abortWith, timeoutSignal } from "../base/signals.ts";
-import { corsHint } from "../base/store.ts";
+import { corsHint, foreignAnswer } from "../base/store.ts";
 import { STATUS_MISDIRECTED } from "../wire/codes.ts";
 import {
   CLOSE_MS,
@@ -147,8 +147,8 @@ export class HttpTransport implements Transport {
       if (response.ok) return response;
       const text = await response.text();
       if (response.status !== STATUS_MISDIRECTED || tries === MISDIRECTED_MAX) {
-        // Any other body, such as a proxy's error page, has no reason that is fit to show.
-        this.#reason = /^{\s*"error": ?"(.*?)"[,\s}]/.exec(text)?.[1] ?? "";
+        // Any other body, such as a proxy's error page, is not fit to show.
+        this.#reason = /^{\s*"error": ?"(.*?)"[,\s}]/.exec(text)?.[1] ?? foreignAnswer(response.status);
         throw new Error();
       }
       // A load balancer has chosen another peer, which has ignored the request.

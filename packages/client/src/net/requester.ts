@@ -13,7 +13,7 @@
  */
 import type { ClientError } from "../base/api.ts";
 import { abortWith } from "../base/signals.ts";
-import { clientError, corsHint } from "../base/store.ts";
+import { clientError, corsHint, foreignAnswer } from "../base/store.ts";
 import { CLAIM_PARAMETER, IDENTITY_HEADER, mismatchOf } from "../wire/identity.ts";
 import { BUFFERED_TIMEOUTS_MAX, EXPIRED_REPEATS, UPLOAD_MS_PER_BYTE } from "../wire/limits.ts";
 import type { Peers } from "./peers.ts";
@@ -187,9 +187,10 @@ export class Requester {
     this.#peers.isBuffered = body === undefined;
     const identity = headers.get(IDENTITY_HEADER);
     const isOtherOwner = claim && identity && mismatchOf(claim, identity);
-    if (identity && !isOtherOwner) owner?.accepts(identity);
+    const { prefix } = (query ?? {}) as { prefix?: string };
+    // Every request for a prefix needs the right to read it.
+    if (identity && !isOtherOwner) owner?.accepts(identity, status < 400 ? prefix : undefined);
     if (status >= 400) {
-      const { prefix } = (query ?? {}) as { prefix?: string };
       const error = refusal(url, prefix, response, await inTime(() => response.text()).finally(() => abort.abort()));
       if (error.reply) this.#peers.noteAnswer(peer);
       else if (GATEWAY_FAILURES.includes(status)) this.#peers.noteSilence(peer);
@@ -285,7 +286,7 @@ function refusal(url: string, prefix: string | undefined, { status, headers }: R
   const reply = typeof body?.error === "string" ? body : undefined;
   const isMeant = reply || status === 413 || status === 401 || (status === 403 && !/^\s*</.test(text));
   const code = isMeant ? (CODES[reply?.code ?? ""] ?? CODES[status]) : undefined;
-  let message = `${url}: ${status} ${reply ? text.trim() : "from a server that is not a peer"}`;
+  let message = `${url}: ${reply ? `${status} ${text.trim()}` : foreignAnswer(status)}`;
   if (prefix !== undefined && code === "denied") message = `the prefix ${JSON.stringify(prefix)} is denied: ${message}`;
   // The routes for a prefix find something even if it has no documents.
   if (prefix !== undefined && status === 404) message = `no HTTP API at this URL; check its path in peers: ${message}`;

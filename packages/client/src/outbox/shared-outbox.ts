@@ -18,6 +18,7 @@ import type { OutboxItem, PartKind, UnsentSource } from "../base/unsent.ts";
 import type { UnsentRecords } from "../collection/views/unsent.ts";
 import type { ClientInternals } from "../document/internals.ts";
 import { sendStoredCopies } from "../document/stored-copies.ts";
+import type { CopySource } from "../ended/check.ts";
 import { endedOf } from "../ended/client-check.ts";
 import type { OutboxState } from "./api.ts";
 import { UnsentDocuments } from "./documents.ts";
@@ -121,7 +122,8 @@ export class SharedOutbox extends Store<OutboxState> {
   /** A check without a part's code would put off that part's copies for a day. */
   readonly #checkEnded = (): void => {
     if (this.isClosed || !this.#byKind.document.isComplete || !this.#areAllKindsKnown) return;
-    endedOf(this.#client).check.checkAll(this.#byKind.record?.rows);
+    const { record } = this.#byKind;
+    endedOf(this.#client).check.checkAll(record && storedRecords(this.#client, record));
   };
 
   /** Whether each kind has its source, or the device has nothing of it. */
@@ -221,4 +223,14 @@ export class SharedOutbox extends Store<OutboxState> {
     });
     this.emit("checked");
   }
+}
+
+/** Only the daily check needs this code, so no list loads it. */
+function storedRecords({ tokens }: ClientInternals, { engine }: UnsentRecords): CopySource {
+  const load = async (): Promise<CopySource> =>
+    new (await import("../collection/engine/stored-records.ts")).StoredRecords(engine, tokens.prefixes);
+  return {
+    names: async () => (await load()).names(),
+    copies: async (reported) => (await load()).copies(reported),
+  };
 }

@@ -21,7 +21,8 @@ interface StoreOptions {
 
 /**
  * Either `readonly`, or the durability of a write. A power cut may undo `relaxed`, and `default` in a browser. Adjacent
- * `default` transactions of one connection may share a commit, and then fail together.
+ * `default` transactions of one connection may share a commit, and then fail together. A `strict` one that writes also
+ * makes the earlier writes of its database durable.
  */
 export type Mode = "readonly" | "strict" | "default" | "relaxed";
 
@@ -107,7 +108,7 @@ export interface Backend extends OfflineStorage {
   list(unlessSettled?: string): Promise<string[]>;
   /** Whether the database was settled, and no row is known to have been added since. It can be wrong either way. */
   readonly seemsSettled?: (name: string) => boolean;
-  /** Waits for earlier transactions. The database need not exist. */
+  /** Waits for earlier transactions. The database need not exist. If a frozen page has it open, it is only emptied. */
   delete(name: string): Promise<void>;
   /** A message reaches the other channels of that name, in all clients that share this store, in a later task. */
   openChannel<Message>(name: string, receive?: (message: Message) => void): TabChannel<Message>;

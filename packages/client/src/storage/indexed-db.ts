@@ -1,5 +1,6 @@
 /** The back end for browsers. It is the only file that uses IndexedDB. */
-import type { Backend, Database, KeyRange, Mode, ObjectStore, Task } from "./backend.ts";
+import type { Backend, Database, KeyRange, Mode, ObjectStore, Schema, Task } from "./backend.ts";
+import { freezeListeners } from "./freezing.ts";
 import { logoutMark } from "./logout-mark.ts";
 import { settledMark } from "./settled-marks.ts";
 import { openChannel } from "./tabs.ts";
@@ -15,16 +16,7 @@ export const browserStorage: Backend = {
   logoutMark,
   seemsSettled: settledMark,
 
-  open: (name, schema, lost, mayCreate) =>
-    withFactory(async (factory) => {
-      const request = factory.open(name);
-      request.onupgradeneeded = ({ target }) => {
-        const { result, transaction } = target as IDBOpenDBRequest;
-        if (mayCreate()) for (const store in schema) result.createObjectStore(store, schema[store]);
-        else transaction!.abort();
-      };
-      return databaseOf(await resultOf<IDBDatabase>(request), lost);
-    }),
+  open: async (name, schema, lost, mayCreate) => databaseOf(await open(name, schema, mayCreate), lost),
 
   list: () =>
     withFactory(async (factory) => {
@@ -40,10 +32,50 @@ export const browserStorage: Backend = {
     }),
 
   delete: async (name) => {
-    await withFactory((factory) => resultOf(factory.deleteDatabase(name)));
+    // A deletion would wait for the frozen page, and so would every later attempt to open the database.
+    if (await isPinned(name)) await empty(name);
+    else await withFactory((factory) => resultOf(factory.deleteDatabase(name)));
     settledMark(name, false);
   },
 };
+
+function open(name: string, schema: Schema, mayCreate: () => boolean): Promise<IDBDatabase> {
+  return withFactory(async (factory) => {
+    const request = factory.open(name);
+    request.onupgradeneeded = ({ target }) => {
+      const { result, transaction } = target as IDBOpenDBRequest;
+      if (mayCreate()) for (const store in schema) result.createObjectStore(store, schema[store]);
+      else transaction!.abort();
+    };
+    return pinning(name, resultOf<IDBDatabase>(request));
+  });
+}
+
+async function empty(name: string): Promise<void> {
+  const database = await open(name, {}, () => false);
+  const names = [...database.objectStoreNames];
+  const connection = databaseOf(database, () => {});
+  const emptied = connection.transact(names, "strict", (stores) => {
+    for (const store of names) stores[store]!.delete(IDBKeyRange.lowerBound(-Infinity) as never);
+  });
+  connection.close();
+  return emptied;
+}
+
+/** A page that freezes during `work` cannot close its connection until it resumes. A lock tells the other tabs. */
+function pinning<Result>(name: string, work: Promise<Result>, frozen?: () => void): Promise<Result> {
+  const pin = (): void => {
+    frozen?.();
+    navigator.locks?.request(`pinned ${name}`, { mode: "shared" }, () => work).catch(() => {});
+  };
+  freezeListeners.add(pin);
+  return work.finally(() => freezeListeners.delete(pin));
+}
+
+async function isPinned(name: string): Promise<boolean | undefined> {
+  const locks = await globalThis.navigator?.locks?.query();
+  return locks?.held!.some((lock) => lock.name === `pinned ${name}`);
+}
 
 /**
  * When WebKit's storage process ends, the page's `indexedDB` stays dead until a reload. That of a new frame reaches the
@@ -83,7 +115,7 @@ function databaseOf(database: IDBDatabase, lost: () => void): Database {
           // It has ended or is committing, and needs nothing more from the page.
         }
       };
-      return new Promise<Result>((resolve, reject) => {
+      const done = new Promise<Result>((resolve, reject) => {
         try {
           transaction =
             mode === "readonly"
@@ -101,7 +133,10 @@ function databaseOf(database: IDBDatabase, lost: () => void): Database {
           // An empty database gets no mark, so a user who has never reached a peer has none that could be wrong.
           later.then((keys) => settledMark(database.name, keys.at(-1) === key), unsettle);
         };
-        const result = (async () => task(stores, { commit: () => transaction.commit(), settle, unsettle }))();
+        const commit = (): void => transaction.commit();
+        const result = (async () => task(stores, { commit, settle, unsettle }))();
+        // Otherwise the commit waits for the page, and a freeze aborts it. It throws if the task has committed.
+        if ("onfreeze" in (globalThis.document ?? {})) result.then(commit).catch(() => {});
         transaction.oncomplete = () => resolve(result);
         // WebKit may never abort a transaction in which a request has failed.
         transaction.onabort = transaction.onerror = ({ target }) =>
@@ -110,7 +145,8 @@ function databaseOf(database: IDBDatabase, lost: () => void): Database {
         // Unloading would abort it too. In WebKit's back/forward cache, it would block its stores for all other pages.
         globalThis.addEventListener?.("pagehide", abort);
         if (globalThis.event?.type === "pagehide") abort();
-      }).finally(() => globalThis.removeEventListener?.("pagehide", abort));
+      });
+      return pinning(database.name, done, abort).finally(() => globalThis.removeEventListener?.("pagehide", abort));
     },
   };
 }

@@ -7,11 +7,13 @@
  * 2. A space's content goes to a new address only if that has the same cluster. A known address may have a new cluster,
  *    because devices refill a peer that has lost its disk. Saved copies count too, because a sync would upload them.
  * 3. A stored owner is replaced only after it has been read.
+ * 4. A user to whom the store has passed is its *heir*. Its copies stay, because they may be the last ones of a cluster. But
+ *    such an *inherited* copy is neither shown nor sent until a peer has granted its name to the heir.
  */
 import type { ClientError } from "../base/api.ts";
-import { clientError } from "../base/store.ts";
+import { Emitter, clientError } from "../base/store.ts";
 import { decodeIdentity, mismatchOf } from "../wire/identity.ts";
-import { OWNER_SPACES_MAX, OWNER_URLS_MAX, STORAGE_TICKS, TICK_MS } from "../wire/limits.ts";
+import { OWNER_PREFIXES_MAX, OWNER_SPACES_MAX, OWNER_URLS_MAX, STORAGE_TICKS, TICK_MS } from "../wire/limits.ts";
 import type { TabChannel } from "./tabs.ts";
 import { privateDatabase } from "./user-storage.ts";
 import type { UserStorage } from "./user-storage.ts";
@@ -22,6 +24,8 @@ type Place = readonly [space: string, cluster: string, urls: readonly string[]];
 interface Owner {
   readonly user: string;
   readonly places: readonly Place[];
+  /** Only for an heir: the prefixes that peers have let them read. */
+  readonly granted?: readonly string[] | undefined;
 }
 
 export interface StoreOwnerOptions {
@@ -38,9 +42,12 @@ const REFUSALS = {
   cluster: "the offline store is of a cluster at another address: use another id in offline",
 };
 
-export class StoreOwner {
-  /** Resolves when the store has been read, has failed, or has taken too long. */
-  readonly loaded: Promise<void>;
+/** Emits `changed` when the owner or their grants may have changed. */
+export class StoreOwner extends Emitter {
+  /** Resolves when the store has been read or has failed. */
+  declare readonly read: Promise<void>;
+  /** The same, or when that has taken too long. */
+  declare readonly loaded: Promise<void>;
   readonly #storage: UserStorage;
   readonly #options: StoreOwnerOptions;
   readonly #tabs: TabChannel<Owner>;
@@ -53,9 +60,11 @@ export class StoreOwner {
   #search: Promise<boolean> | undefined;
 
   constructor(storage: UserStorage, options: StoreOwnerOptions) {
+    super();
     this.#storage = storage;
     this.#options = options;
-    this.#tabs = storage.openChannel(`${storage.namespace}owner`, (owner: Owner) => (this.#owner = owner));
+    this.#tabs = storage.openChannel(`${storage.namespace}owner`, (owner: Owner) => this.#take(owner));
+    this.read = this.#store();
     this.loaded = new Promise((resolve) => {
       const finish = (): void => {
         clearTimeout(timer);
@@ -63,7 +72,7 @@ export class StoreOwner {
         resolve();
       };
       const timer = setTimeout(finish, STORAGE_TICKS * TICK_MS);
-      void this.#store().then(finish);
+      void this.read.then(finish);
     });
   }
 
@@ -75,10 +84,20 @@ export class StoreOwner {
     return [this.#owner.user, ...moved.map(([space, cluster]) => `${space}:${cluster}`)].join(".");
   }
 
-  /** Remembers an identity that matches. If it returns false, {@link judge} decides. */
-  accepts(identity: string): boolean {
+  /** Empty if the store has never passed to another user. */
+  get heir(): string {
+    return this.#options.isChecked && this.#owner?.granted ? this.#owner.user : "";
+  }
+
+  /** Whether stored records and lists may be shown under this name or prefix. */
+  grants(name: string): boolean {
+    return !this.heir || this.#owner!.granted!.some((prefix) => name.startsWith(prefix));
+  }
+
+  /** Remembers an identity that matches, and a prefix that it may read. If it returns false, {@link judge} decides. */
+  accepts(identity: string, prefix?: string): boolean {
     if (!this.#isLoaded || mismatchOf(this.claim, identity)) return false;
-    this.#remember(identity);
+    this.#remember(identity, prefix);
     return true;
   }
 
@@ -101,16 +120,23 @@ export class StoreOwner {
     return this.#search;
   }
 
-  #remember(identity: string): void {
+  #remember(identity: string, prefix?: string): void {
     const { user, space, cluster } = decodeIdentity(identity);
-    const earlier = this.#owner ?? { user, places: [] };
+    const earlier: Owner = this.#owner ?? { user, places: [] };
     const places = new Map(earlier.places.map((place) => [place[0], place]));
     const urls = new Set([...(places.get(space)?.[2] ?? []), ...this.#options.urls]);
     if (cluster) places.set(space, [space, cluster, [...urls].slice(-OWNER_URLS_MAX)]);
-    const owner = { user: user || earlier.user, places: [...places.values()].slice(-OWNER_SPACES_MAX) };
+    let granted = mismatchOf(earlier.user, identity) ? [] : earlier.granted;
+    if (prefix !== undefined && !this.grants(prefix)) granted = [...granted!, prefix].slice(-OWNER_PREFIXES_MAX);
+    const owner = { user: user || earlier.user, places: [...places.values()].slice(-OWNER_SPACES_MAX), granted };
     if (!this.#hasFailed && JSON.stringify(owner) === JSON.stringify(this.#owner)) return;
-    this.#owner = owner;
+    this.#take(owner);
     void this.#store().then(() => this.#tabs.post(this.#owner!));
+  }
+
+  #take(owner: Owner): void {
+    this.#owner = owner;
+    this.emit("changed");
   }
 
   /** Invariant 3. It never rejects: documents and lists report the store's failure. */

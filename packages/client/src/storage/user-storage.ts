@@ -11,6 +11,8 @@ import { clientClosed, clientError, storageFailed } from "../base/store.ts";
 import { LOGOUT_STALE_MS } from "../wire/limits.ts";
 import type { Backend, Database, Loss, Schema, Task } from "./backend.ts";
 import { Connection } from "./connection.ts";
+import type { Open } from "./connection.ts";
+import { resumed } from "./freezing.ts";
 import { Scheduler } from "./scheduler.ts";
 
 /** The clients of a page that share a back end also share its order of calls. */
@@ -64,10 +66,9 @@ export class UserStorage {
     name: string,
     schema: Schema<Name>,
     lost?: () => void,
-    isWanted?: () => boolean,
+    isWanted?: () => Promise<boolean>,
   ): Connection<Name> {
-    const open = (lose: () => void): Promise<Database> =>
-      this.#scheduler.inTurn(name, () => this.#open(name, schema, lose, isWanted));
+    const open: Open = (...how) => this.#scheduler.inTurn(name, () => this.#open(name, schema, ...how, isWanted));
     return new Connection(this.#scheduler, open, lost);
   }
 
@@ -79,7 +80,7 @@ export class UserStorage {
     isEmpty?: (result: Result) => boolean,
   ): Promise<Result> {
     return this.#scheduler.inTurn(name, async () => {
-      const connection = new Connection<Name>(this.#scheduler, (lose) => this.#open(name, schema, lose));
+      const connection = new Connection<Name>(this.#scheduler, (...how) => this.#open(name, schema, ...how));
       const done = connection.transact(Object.keys(schema) as Name[], "default", task);
       connection.close();
       const result = await done;
@@ -151,10 +152,17 @@ export class UserStorage {
     return this.#scheduler.inTime(this.#backend.delete(name));
   }
 
-  async #open(name: string, schema: Schema, lost: () => void, isWanted = () => true): Promise<Database> {
-    if (this.isLoggedOut || !isWanted()) throw clientClosed();
+  async #open(
+    name: string,
+    schema: Schema,
+    lost: () => void,
+    mayBeNew: boolean,
+    isWanted?: () => Promise<boolean>,
+  ): Promise<Database> {
+    await resumed;
+    if ((await isWanted?.()) === false || this.isLoggedOut) throw clientClosed();
     let isCreated = false;
-    const mayCreate = (): boolean => (isCreated = !this.isLoggedOut);
+    const mayCreate = (): boolean => (isCreated = mayBeNew && !this.isLoggedOut);
     const opening = this.#backend.open(name, schema, lost, mayCreate).then(async (database) => {
       if (!this.isLoggedOut) return database;
       database.close();

@@ -62,6 +62,9 @@ export const OWN_WRITE_MS = 1_000;
 export const ROW_PARTS_MAX = 8;
 /** How long stored calls gather before they are folded into their entries. Higher: less work, but other tabs see them later. */
 export const FOLD_DELAY_MS = 50;
+/** The rough size of a stored call. The calls of a larger entry gather until they match its size, but only up to this number. */
+export const NOTE_BYTES = 512;
+export const GATHERED_CALLS_MAX = 128;
 /** The sources of changes, two for each page, of which the store remembers how far it has run them. */
 export const QUEUE_SOURCES_MAX = 128;
 /** Prefixes for which the outbox sends records at the same time. */

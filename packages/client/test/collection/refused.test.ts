@@ -4,7 +4,7 @@ import { LONG } from "@yarrow/testing/rounds";
 import { useIndexedDb } from "@yarrow/core/test/indexed-db.ts";
 import { startPeer, until } from "@yarrow/core/test/peers.ts";
 import { addFile, uploads } from "../../src/files.ts";
-import { authorize, goOffline, loadPumps, openPumps, put, shown, stored } from "./collections.ts";
+import { authorize, goOffline, intercept, loadPumps, openPumps, put, shown, stored } from "./collections.ts";
 
 useIndexedDb();
 
@@ -114,4 +114,25 @@ it.each([{}, { price: { $gt: 0 } }])("[COL27] a device keeps what a refill refus
   isStrict = false;
   await loadPumps([empty], device);
   await expect.poll(() => stored(empty, "pumps/1")).toEqual({ price: 1 });
+});
+
+it("[COL1202] one saved retry releases all refused records, also if a poll announces it first", LONG, async () => {
+  let isWrong = true;
+  const rule = { "pumps/": () => (isWrong ? "Over the limit" : undefined) };
+  const peer = await startPeer({ authorize, validate: rule, query: false });
+  const { pumps } = await loadPumps([peer]);
+  await Promise.all([1, 2, 3, 4].map((id) => pumps.patch(`pumps/${id}`, { price: 500 })));
+  await until(() => pumps.state.records.every(({ refused }) => refused));
+  const counts: number[] = [];
+  intercept(async (url, body, send) => {
+    const { writes = [] } = JSON.parse(body);
+    const response = await send();
+    if (!writes.length) return response;
+    counts.push(writes.length);
+    await until(() => pumps.state.records.find(({ name }) => name === writes[0].name).refused.value !== undefined);
+    return response;
+  });
+  isWrong = false;
+  await until(() => pumps.state.saved);
+  expect(counts).toEqual([1, 3]);
 });

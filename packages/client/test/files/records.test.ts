@@ -10,7 +10,7 @@ import { addFile, fileUrl, uploads } from "../../src/files.ts";
 import { filesOf } from "../../src/files/client-files.ts";
 import { outbox } from "../../src/outbox.ts";
 import { Wire, startClient } from "../clients.ts";
-import { authorize, goOffline, put } from "../collection/collections.ts";
+import { authorize, goOffline, openPumps, put } from "../collection/collections.ts";
 
 useIndexedDb();
 
@@ -86,6 +86,38 @@ it("[WEB114] a file goes to a record that was created again with it before the f
   await uploads(client).saved();
   expect(await idsOf(peer, "pumps/1")).toEqual([id]);
   expect(codes).not.toContain("deleted");
+});
+
+/** An offline page has created a record with a photo. */
+async function photographDraft() {
+  const peer = await startPeer({ authorize, query: false });
+  const offline = randomUUID();
+  const device = await goOffline(peer, { offline });
+  await until(() => device.pumps.state.connection === "offline");
+  await device.pumps.patch("pumps/1", { title: "Draft" });
+  const id = await photograph(device, "pumps/1");
+  await stored(device.client);
+  return { ...device, peer, offline, id };
+}
+
+it.each(["delete", "discard"])("[WEB1201] a photo leaves with its unsent draft at another tab's %s", async (call) => {
+  const { client, wire, offline } = await photographDraft();
+  const other = openPumps([wire], { offline });
+  await until(() => other.pumps.state.records[0]?.value.photos !== undefined);
+  await other.pumps[call]("pumps/1");
+  await until(() => uploads(client).state.saved);
+  await Promise.all([outbox(client).saved(), outbox(other.client).saved()]);
+  expect(await filesOf(client).store.listUnsent()).toEqual([]);
+});
+
+it("[WEB1201] such a photo returns if the same page names it in a new draft", async () => {
+  const { client, pumps, peer, id, reconnect } = await photographDraft();
+  await pumps.delete("pumps/1");
+  await uploads(client).saved();
+  await pumps.patch("pumps/1", { picture: id });
+  await reconnect();
+  await uploads(client).saved();
+  expect(await idsOf(peer, "pumps/1")).toEqual([id]);
 });
 
 /** Makes the store throw this error for each Blob. */

@@ -10,11 +10,11 @@ export const BACKENDS = [
 
 /**
  * A back end whose calls `open`, `transact`, `list` and `delete` can be replaced through `faults`. A replacement gets the
- * function that makes the real call. Without `hears`, its channels miss all messages, as those of a cached page do.
+ * function that makes the real call, and for a transaction its database's name and its mode. Without `hears`, its channels miss all messages, as those of a cached page do.
  */
 export function faulty(real = browserStorage, { hears = true } = {}) {
   const faults = {};
-  const call = async (kind, run) => (faults[kind] ? faults[kind](run) : run());
+  const call = async (kind, run, details?) => (faults[kind] ? faults[kind](run, details) : run());
   const backend = {
     kind: real.kind,
     hasBlobs: real.hasBlobs,
@@ -27,7 +27,7 @@ export function faulty(real = browserStorage, { hears = true } = {}) {
       const database = await call("open", () => real.open(...args));
       return {
         close: () => database.close(),
-        transact: (...work) => call("transact", () => database.transact(...work)),
+        transact: (...work) => call("transact", () => database.transact(...work), { name: args[0], mode: work[1] }),
       };
     },
   };

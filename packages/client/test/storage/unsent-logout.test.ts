@@ -82,6 +82,16 @@ describe.each(BACKENDS.slice(0, 2))("a logout on %s", (_, create) => {
     expect(await databasesOf(client)).toEqual([]);
   });
 
+  it.each(KINDS)("[WEB701] sends an earlier page's %s from a page that has opened nothing", async (kind) => {
+    const { peer, wire, visit } = await startDevice(create());
+    const earlier = visit();
+    await WORK[kind].make(earlier);
+    earlier.close();
+    wire.mode = "up";
+    await logOut(visit()).done;
+    expect(await WORK[kind].hasArrived(peer)).toBe(true);
+  });
+
   it.each(KINDS)("[WEB701] closes all tabs, and keeps another tab's %s for the next login", async (kind) => {
     const { peer, wire, visit } = await startDevice(create());
     const [client, other] = [visit(), visit()];

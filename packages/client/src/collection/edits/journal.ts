@@ -8,12 +8,13 @@
  */
 import type { Connection } from "../../storage/connection.ts";
 import type { Call } from "../model/call.ts";
-import { append, discard, withdraw } from "../model/pending.ts";
+import { append, appendOnSameBase, discard, withdraw } from "../model/pending.ts";
 import type { Step } from "../model/pending.ts";
 import { checkCall, passes, readSalvaging } from "../store/readable.ts";
 
 export type Action =
-  | { readonly kind: "call"; readonly call: Call }
+  /** `sharesBase`: it leaves out its base, which is that of the call that it follows. */
+  | { readonly kind: "call"; readonly call: Call; readonly sharesBase?: true }
   | { readonly kind: "discard"; readonly ids: readonly number[] }
   | { readonly kind: "withdraw"; readonly id: number };
 
@@ -110,7 +111,7 @@ export class Journal {
 export function stepOf({ page, action }: Note): Step {
   switch (action.kind) {
     case "call":
-      return append(action.call);
+      return action.sharesBase ? appendOnSameBase(action.call) : append(action.call);
     case "discard":
       return discard(action.ids, page);
     case "withdraw":

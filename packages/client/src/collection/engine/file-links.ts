@@ -8,8 +8,10 @@
 import { tellRecordNews } from "../../base/record-news.ts";
 import { deviceRecords, identifying } from "../../base/record-writers.ts";
 import type { RecordPatch, ShownRecord } from "../../base/record-writers.ts";
+import { starters } from "../../base/unsent.ts";
 import type { ClientInternals } from "../../document/internals.ts";
-import type { Call } from "../model/call.ts";
+import { livePatches } from "../model/call.ts";
+import type { Call, Patch } from "../model/call.ts";
 import { inEffect, sign } from "../model/pending.ts";
 import { writersOf } from "../updates.ts";
 import type { Engine } from "./engine.ts";
@@ -34,7 +36,7 @@ export class FileLinks {
   }
 
   /** The patch is about to join the queue. Returns whether it must be signed. */
-  patched(name: string, { id, base, patch: json, isUnlisted }: Call): boolean {
+  patched(name: string, { id, base, patch: json, isUnlisted }: Patch): boolean {
     let isSigned = false;
     const patch: RecordPatch = {
       name,
@@ -50,24 +52,26 @@ export class FileLinks {
     return isSigned;
   }
 
-  /** The name's calls are about to be discarded. */
+  /** The name's calls are about to be discarded. A refused draft may be corrected and made again. */
   discarded(name: string): void {
-    this.#drop(name, this.#engine.queue.of(name));
+    const { calls, sealed, refused } = this.#engine.queue.get(name);
+    this.#drop(name, calls, !sealed && !refused);
   }
 
   /** The record is about to be deleted. The files of a saved one go with it, but a draft leaves nothing to go with. */
   deleted(name: string): void {
-    const drafts = this.#engine.queue.of(name).filter(({ base }) => !base);
-    this.#drop(name, drafts);
+    const { calls, sealed } = this.#engine.queue.get(name);
+    const drafts = calls.filter(({ base }) => !base);
+    this.#drop(name, drafts, !sealed);
   }
 
   /** Reports the signed calls that have left the queue under these names. */
   update(names: Iterable<string>): void {
     for (const name of names) {
       const { calls, sealed, isOrphan } = this.#engine.queue.get(name);
-      if (isOrphan) this.#drop(name, calls);
+      if (isOrphan) this.#drop(name, calls, false);
       const before = this.#signed.get(name);
-      const signatures = calls.flatMap(({ id, namesFile }) => (namesFile ? id : []));
+      const signatures = calls.flatMap((call) => (call.patch && call.namesFile ? call.id : []));
       if (signatures.length) this.#signed.set(name, { signatures, sealedOn: (sealed ?? calls[0]!.base)?.state });
       else this.#signed.delete(name);
       for (const signature of before?.signatures ?? []) {
@@ -79,9 +83,17 @@ export class FileLinks {
   }
 
   /** The first patch of a draft is signed in any case. */
-  #drop(name: string, calls: readonly Call[]): void {
-    for (const { id, patch, base, namesFile } of calls)
-      if (namesFile || (patch && !base)) tellRecordNews(this.#client, { kind: "dropped", name, signature: id });
+  #drop(name: string, calls: readonly Call[], isUnsent: boolean): void {
+    for (const call of calls) {
+      if (!call.patch || (call.base && !call.namesFile)) continue;
+      tellRecordNews(this.#client, {
+        kind: isUnsent && !call.base ? "abandoned" : "dropped",
+        name,
+        signature: call.id,
+      });
+      // Another tab or an earlier page may have added the file.
+      if (call.namesFile && !this.#client.isClosed) starters.file?.(this.#client as never);
+    }
   }
 
   #shown(name: string): ShownRecord | undefined {
@@ -97,7 +109,7 @@ export class FileLinks {
       return { kind: "absent", replaced, incarnation: rows.get(name)?.incarnation ?? 0 };
     }
     if (isBound || !calls.length) {
-      const hasUnlistedPatch = calls.some(({ isUnlisted }) => isUnlisted);
+      const hasUnlistedPatch = livePatches(calls).some(({ isUnlisted }) => isUnlisted);
       return { kind: "saved", writers: identifying(writersOf(base!.state)), hasUnlistedPatch };
     }
     const signature = calls[deletionAt + 1]!.id;

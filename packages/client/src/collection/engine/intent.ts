@@ -1,7 +1,7 @@
 /** Makes the call for a patch or a deletion. It records which record the user means, and what they have seen of it. */
 import { isSameJson } from "../json.ts";
 import { beforePatches, livePatches, withPatches } from "../model/call.ts";
-import type { Base, Call } from "../model/call.ts";
+import type { Base, Deletion, Patch } from "../model/call.ts";
 import { planDeletion, planPatch } from "../model/decisions.ts";
 import type { Knowledge } from "../model/decisions.ts";
 import { namedPart } from "../model/net-patch.ts";
@@ -10,7 +10,7 @@ import { EMPTY_UPDATE } from "../updates.ts";
 import type { Caller } from "./caller.ts";
 import type { Engine } from "./engine.ts";
 
-export function patchCall(engine: Engine, caller: Caller, name: string, patch: object): Call {
+export function patchCall(engine: Engine, caller: Caller, name: string, patch: object): Patch {
   const { queue, rows } = engine;
   const { feed } = caller;
   const view = queue.viewOf(name);
@@ -37,7 +37,7 @@ export function patchCall(engine: Engine, caller: Caller, name: string, patch: o
 }
 
 /** Undefined if only a peer could tell which record is meant. */
-export function deletionCall(engine: Engine, caller: Caller, name: string): Call | undefined {
+export function deletionCall(engine: Engine, caller: Caller, name: string): Deletion | undefined {
   const { queue, documents } = engine;
   const patches = livePatches(queue.of(name));
   const typed = documents.draftWriters(name);
@@ -76,7 +76,8 @@ function knowledgeOf(engine: Engine, caller: Caller, name: string): Knowledge {
   return isShown() ? "absent" : "patched";
 }
 
-function newCall({ queue, environment }: Engine, { feed }: Caller, name: string): Call {
+/** Without a patch, a call is a deletion. */
+function newCall({ queue, environment }: Engine, { feed }: Caller, name: string): Deletion {
   const pending = queue.get(name);
   const last = livePatches(pending.calls).at(-1);
   const id = environment.newWriter();

@@ -1,7 +1,7 @@
 /** A call is a patch or a deletion, as the user has made it. It stays JSON until it is sent. */
 import { isSameJson } from "../json.ts";
 import type { JsonObject } from "../json.ts";
-import { composed, patched, reverted } from "./net-patch.ts";
+import { composed, namedPart, patched, reverted } from "./net-patch.ts";
 import type { Source } from "./row.ts";
 
 /** A record with only content that a peer has saved. */
@@ -9,7 +9,9 @@ export interface Base extends Source {
   readonly state: Uint8Array;
 }
 
-export interface Call {
+export type Call = Patch | Deletion;
+
+interface BaseCall {
   /** A random Yjs client id. It is the call's signature, by which a record that has it is recognized. */
   readonly id: number;
   /** The id of the last call that was joined to it, or else its own. It changes whenever the patch does. */
@@ -19,8 +21,6 @@ export interface Call {
   readonly order: number;
   /** That of its collection, and so the scope of its token. */
   readonly prefix: string;
-  /** Undefined for a deletion. */
-  readonly patch: object | undefined;
   /** The record that the user meant. Without one, the call is meant for whatever a peer has under the name. */
   readonly base: Base | undefined;
   /** What the user saw in the fields that it changes. Any other value that it replaces becomes a conflict. */
@@ -39,15 +39,23 @@ export interface Call {
   readonly followsWrite?: boolean | undefined;
   /** That patch has left the store without becoming part of this call's base. */
   readonly isLate?: boolean | undefined;
+}
+
+export interface Patch extends BaseCall {
+  readonly patch: object;
   /** No list showed its record, so the user may have meant a new one. */
   readonly isUnlisted?: boolean | undefined;
   /** A file waits for its signature. */
   readonly namesFile?: boolean | undefined;
-  /** For a deletion: the Yjs client ids of the draft that it ends, and whether a peer may yet receive that. */
-  readonly drafts?: readonly number[] | undefined;
-  readonly isExposed?: boolean | undefined;
   /** A stored edit that already has its Yjs form, in which a peer may have it. */
   readonly made?: MadeEdit | undefined;
+}
+
+export interface Deletion extends BaseCall {
+  readonly patch: undefined;
+  /** The Yjs client ids of the draft that it ends, and whether a peer may yet receive that. */
+  readonly drafts?: readonly number[] | undefined;
+  readonly isExposed?: boolean | undefined;
 }
 
 interface MadeEdit {
@@ -57,37 +65,43 @@ interface MadeEdit {
 }
 
 /** The patches after the last deletion. */
-export function livePatches(calls: readonly Call[]): readonly Call[] {
-  return calls.slice(calls.findLastIndex(({ patch }) => !patch) + 1);
+export function livePatches(calls: readonly Call[]): readonly Patch[] {
+  return calls.slice(calls.findLastIndex(({ patch }) => !patch) + 1) as Patch[];
 }
 
-export function withPatches(value: object, patches: readonly Call[]): JsonObject {
-  return patches.reduce((before, { patch }) => patched(before, patch!), value as JsonObject);
+export function withPatches(value: object, patches: readonly Patch[]): JsonObject {
+  const copies = new Set();
+  return patches.reduce((before, { patch }) => patched(before, patch, copies), value as JsonObject);
 }
 
 /** `value` with the patched fields as the user saw them before the first patch of each. */
-export function beforePatches(value: object, patches: readonly Call[]): JsonObject {
-  return patches.reduceRight((after, { patch, shown }) => reverted(after, patch!, shown), value as JsonObject);
+export function beforePatches(value: object, patches: readonly Patch[]): JsonObject {
+  return patches.reduceRight((after, { patch, shown }) => reverted(after, patch, shown), value as JsonObject);
+}
+
+/** The part of the call that concerns the fields of another patch. It costs only as much as that patch is large. */
+export function partOf(call: Patch, patch: object): Patch {
+  return { ...call, patch: namedPart(call.patch, patch), shown: namedPart(call.shown, patch) };
 }
 
 /** Whether it changes only what differs from `shown`, so that a later patch can take it back. */
-export function isPlain({ patch, mode, made }: Call): boolean {
-  return !!patch && !mode && !made;
+export function isPlain({ mode, made }: Patch): boolean {
+  return !mode && !made;
 }
 
 /** Whether it leaves every field as the user saw it. */
-export function changesNothing(call: Call): boolean {
-  return isPlain(call) && isSameJson(call.shown, patched(call.shown, call.patch!));
+export function changesNothing(call: Patch): boolean {
+  return isPlain(call) && isSameJson(call.shown, patched(call.shown, call.patch));
 }
 
 /** One call with the effect of both, so that typing does not fill the store. Undefined if they must stay apart. */
-export function joined(first: Call, second: Call): Call | undefined {
+export function joined(first: Patch, second: Patch): Patch | undefined {
   const isAlike = first.page === second.page && first.prefix === second.prefix && first.mode === second.mode;
   const continues = second.follows === first.id && !second.followsWrite && isSameBase(first.base, second.base);
   if (!isAlike || !continues || second.namesFile) return undefined;
-  const patch = first.patch && second.patch && composed(first.patch, second.patch);
+  const patch = composed(first.patch, second.patch);
   if (!patch) return undefined;
-  const shown = reverted(second.shown, first.patch, first.shown);
+  const shown = reverted(first.shown, second.patch, beforePatches(second.shown, [partOf(first, second.patch)]));
   return { ...first, latest: second.id, patch, shown, isUnlisted: first.isUnlisted || second.isUnlisted };
 }
 

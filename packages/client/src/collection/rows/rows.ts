@@ -10,6 +10,7 @@
  * 4. A row leaves memory only after it has been offered to the store.
  * 5. A departed row that has outlived its lists is left over. Nothing has heard of its end since, so no list shows it until
  *    a peer or the store has it too. Patches still build on it.
+ * 6. An inherited row is compared and stored like any other, but no list shows it, and no call builds on it.
  */
 import { DELETED_RECORDS_MAX, DEPARTED_BYTES_MAX } from "../../wire/collection-limits.ts";
 import { planRow } from "../model/decisions.ts";
@@ -27,6 +28,8 @@ export interface RowsOwner {
   isPinned(name: string): boolean;
   /** A record that the device had was replaced by a deleted or later one. */
   ended(name: string): void;
+  /** See `StoreOwner.grants`. */
+  grants(name: string): boolean;
   /** The row has left memory. */
   evicted(name: string): void;
 }
@@ -63,8 +66,22 @@ export class Rows {
     return this.#rows.get(name);
   }
 
+  /** The same, but undefined for an inherited row. */
+  getGranted(name: string): Row | undefined {
+    return this.isInherited(name) ? undefined : this.#rows.get(name);
+  }
+
+  /** Whether the content under this name or prefix may be that of the store's earlier user. A connected list goes on. */
+  isInherited(name: string): boolean {
+    return !this.#owner.grants(name) && !this.scopes.open.some((scope) => scope.isConnected && scope.covers(name));
+  }
+
   under(prefix: string): Row[] {
     return [...this.#rows.values()].filter(({ name }) => name.startsWith(prefix));
+  }
+
+  touchAll(prefix: string): void {
+    for (const { name } of this.under(prefix)) this.#owner.touch(name);
   }
 
   conflictsOf(name: string): number | undefined {
@@ -85,9 +102,9 @@ export class Rows {
     return this.scopes.isAtHome(scope, row) || this.#ahead.has(row.name);
   }
 
-  /** The same, without the rows that are left over. */
+  /** The same, without the rows that are left over or inherited. */
   shows(scope: Scope, row: Row | undefined): boolean {
-    return this.follows(scope, row) && !this.#leftOver.has(row!.name);
+    return this.follows(scope, row) && !this.#leftOver.has(row!.name) && !this.isInherited(row!.name);
   }
 
   isLeftOver(name: string): boolean {
@@ -220,6 +237,16 @@ export class Rows {
   /** Offers the name's row to the store, which keeps it if a list or an edit needs it. */
   save(name: string): void {
     this.index?.due.add(name);
+  }
+
+  /** The same, but as durably as the queue. */
+  secure(name: string): void {
+    this.index?.unsecured.set(name, this.#rows.get(name));
+    this.save(name);
+  }
+
+  isUnsecured(name: string): boolean {
+    return !!this.index?.unsecured.has(name);
   }
 
   /** Applies invariants 2 to 4 to names whose use may have changed. */

@@ -15,10 +15,16 @@ export class StoredIndex {
   /** The names whose rows must be written, and those of the running transaction. */
   readonly due = new Set<string>();
   readonly writing = new Set<string>();
+  /** The rows that take the place of calls in the queue, until a power failure cannot undo their write. */
+  readonly unsecured = new Map<string, Row | undefined>();
   /** The incarnations of the living rows that only the store has, under open prefixes. It is 0 if it is unknown. */
   readonly elsewhere = new Map<string, number>();
   /** Other tabs have written more names than `elsewhere` takes. */
   #hasOverflowed = false;
+
+  get hasWork(): boolean {
+    return this.due.size + this.unsecured.size > 0;
+  }
 
   isUnwritten(name: string): boolean {
     return this.due.has(name) || this.writing.has(name);

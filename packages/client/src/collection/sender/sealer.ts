@@ -59,6 +59,8 @@ export class Sealer {
   async offer(planned: readonly Step[]): Promise<Step[]> {
     const { rows, queue, offline } = this.#context;
     const names = planned.filter(({ sealed }) => sealed).map(({ name }) => name);
+    // The stored write lets the name's saved calls leave the queue. Without a base, it cannot stand in for their row.
+    if (planned.some(({ name, calls }) => rows.isUnsecured(name) && !calls[0]?.base)) await offline!.rows.flush();
     for (const { name, sealed } of planned) if (sealed) queue.step(name, offer(sealed, queue.page));
     if (!offline || !names.length) return [...planned];
     await this.#untilStored(names);

@@ -9,6 +9,7 @@
  * - `[3, prefix, id]`: a selection.
  * - `2`: the marks of `storage/forgotten.ts`.
  * - `4`: how far `expiry.ts` has come. `5`: the note for it that some rows may be surplus.
+ * - `6`: the time of the last write that has waited for the disk.
  * - `0`, `1` and `[0, …]`: earlier layouts, which `earlier-rows.ts` converts.
  */
 import type { Key, KeyRange } from "../../storage/backend.ts";
@@ -48,6 +49,7 @@ export const SELECTED = 1;
 export const SELECTIONS = 3;
 export const EXPIRY = 4;
 export const SURPLUS = 5;
+export const SECURED_AT = 6;
 
 const KEY_OF = {
   whole: (name: string): Key => name,

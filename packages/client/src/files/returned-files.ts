@@ -1,24 +1,18 @@
-/**
- * Makes files share the fate of their records. Those of a dropped patch are refused, and those of a record that is given
- * back to a peer are sent with it.
- */
+/** Sends the files of a record that the device gives back to a peer. That peer may have lost them too. */
 import * as Y from "yjs";
 import { identifying } from "../base/record-writers.ts";
 import { serially } from "../base/serially.ts";
 import type { ClientInternals } from "../document/internals.ts";
-import { isAlive } from "../wire/incarnation.ts";
 import type { FileCache } from "./cache.ts";
 import { RECORD_FATES_MAX, SCAN_MS } from "./limits.ts";
-import { isOwn, mentionsIn } from "./store.ts";
+import { areRelated, isOwn, mentionsIn } from "./store.ts";
 import type { KeptFile } from "./store.ts";
 import type { UploadQueue } from "./uploads.ts";
 
-export class RecordFiles {
+export class ReturnedFiles {
   readonly #client: ClientInternals;
   readonly #queue: UploadQueue;
   readonly #cache: FileCache;
-  /** The signatures of dropped patches. Their files may not have been read from the store yet. */
-  readonly #dropped = new Set<number>();
   /** The records that a peer has refused to take back. */
   readonly #refused = new Set<string>();
   /** The states of the records whose files have yet to be looked up. */
@@ -30,26 +24,7 @@ export class RecordFiles {
     this.#client = client;
     this.#queue = queue;
     this.#cache = cache;
-    queue.on("scanned", () => this.#apply());
-  }
-
-  dropped(signature: number): void {
-    remember(this.#dropped, signature);
-    // A page that deletes a draft and creates it again in one step must see no error in between.
-    queueMicrotask(() => this.#apply());
-  }
-
-  /**
-   * A patch without a record may have been sent on one that has ended meanwhile. Its signature is then in no document, so
-   * its files need that record's writers to share its fate.
-   */
-  settled(signature: number, writers: readonly number[]): void {
-    if (!writers.length || this.#dropped.has(signature)) return;
-    for (const entry of this.#queue.entries.values()) {
-      const { file } = entry;
-      if (file.writers.includes(signature) && !file.isDropped)
-        this.#queue.update(entry, { writers: identifying(new Set([...file.writers, ...writers])) });
-    }
+    queue.on("scanned", () => this.#markRefused());
   }
 
   returning(name: string, state: Uint8Array): void {
@@ -59,23 +34,16 @@ export class RecordFiles {
   }
 
   refused(name: string): void {
-    remember(this.#refused, name);
-    this.#apply();
+    if (this.#refused.add(name).size > RECORD_FATES_MAX) this.#refused.delete(this.#refused.values().next().value!);
+    this.#markRefused();
   }
 
   close(): void {
     clearTimeout(this.#timer);
   }
 
-  #apply(): void {
-    const isDropped = (signature: number): boolean => this.#dropped.has(signature);
-    for (const entry of this.#queue.entries.values()) {
-      const { name, writers, signatures, incarnation = 1 } = entry.file;
-      // A stored file of a new record may have its signature only among its writers, and then has an ended incarnation.
-      if (signatures ? signatures.every(isDropped) : !isAlive(incarnation) && writers.some(isDropped))
-        this.#queue.refuseDropped(entry);
-      entry.isRecordRefused = this.#refused.has(name);
-    }
+  #markRefused(): void {
+    for (const entry of this.#queue.entries.values()) entry.isRecordRefused = this.#refused.has(entry.file.name);
   }
 
   async #giveBack(): Promise<void> {
@@ -84,7 +52,8 @@ export class RecordFiles {
       const own = (await this.#cache.list()).filter(({ key }) => isOwn(key));
       // It also visits the records that are added meanwhile.
       for (const [name, state] of this.#returning) {
-        const [writers, mentions] = [own.length ? writersOf(state) : [], mentionsIn(state)];
+        const writers = own.length ? [...Y.parseUpdateMeta(state).to.keys()] : [];
+        const mentions = mentionsIn(state);
         for (const { key } of own.filter((file) => belongs(file, name, writers, mentions))) {
           const content = await this.#cache.read(key);
           if (!content || this.#client.isClosed) continue;
@@ -97,7 +66,7 @@ export class RecordFiles {
       if (!this.#client.isClosed) this.#timer = setTimeout(this.#lookUp, SCAN_MS);
       (this.#timer as { unref?: () => void } | undefined)?.unref?.();
     }
-    this.#apply();
+    this.#markRefused();
   }
 }
 
@@ -106,14 +75,7 @@ export class RecordFiles {
  * file of another.
  */
 function belongs(file: KeptFile, name: string, writers: readonly number[], mentions: (id: string) => boolean): boolean {
-  const [hasName, hasWriter] = [file.name === name, !!file.writers?.some((writer) => writers.includes(writer))];
+  const hasName = file.name === name;
+  const hasWriter = areRelated(writers, file.writers);
   return (hasName && hasWriter) || ((hasName || hasWriter) && mentions(file.key));
-}
-
-function writersOf(update: Uint8Array): number[] {
-  return [...Y.parseUpdateMeta(update).to.keys()];
-}
-
-function remember<Value>(all: Set<Value>, one: Value): void {
-  if (all.add(one).size > RECORD_FATES_MAX) all.delete(all.values().next().value!);
 }
