@@ -2,10 +2,10 @@
 import { DatabaseSync } from "node:sqlite";
 import { sqliteStorage } from "../../src/sqlite.ts";
 import { encodeKey } from "../../src/sqlite/keys.ts";
-import { namespaceOf } from "../../src/storage/user-storage.ts";
+import { namespaceOf, privateDatabase } from "../../src/storage/user-storage.ts";
 import { oneOf } from "./chance.ts";
 import { Line } from "./network.ts";
-import { Lane, now } from "./time.ts";
+import { Lane, now, pass } from "./time.ts";
 import { wordsIn } from "./words.ts";
 
 const STORAGE_DELAYS_MS = [0, 0, 1, 1, 3, 10, 40];
@@ -24,6 +24,8 @@ export class Device {
   sessionsHeldUntil = 0;
   readonly #database = new DatabaseSync(":memory:");
   readonly #disk = new Lane();
+  /** By name, what resolves when the last call that waits for a delayed database has begun. */
+  readonly #delayed = new Map();
   readonly #channels = new Set();
   #logoutTime = 0;
 
@@ -54,6 +56,20 @@ export class Device {
     return new Promise((resolve) => this.#disk.after(delayMs, resolve));
   }
 
+  /** Holds the calls to one of the user's private databases, while the others go on. */
+  delayDatabase(purpose, delayMs): void {
+    const name = privateDatabase(namespaceOf(this.user), purpose);
+    this.#delay(name, Promise.all([this.#delayed.get(name), pass(delayMs)]));
+  }
+
+  inDatabaseTurn(name, call) {
+    const turn = this.#delayed.get(name);
+    if (!turn) return call();
+    const begun = turn.then(() => ({ result: call() }));
+    this.#delay(name, begun);
+    return begun.then(({ result }) => result);
+  }
+
   /** Leaves out the offline copies of the documents in `skipped`. */
   storedWords(skipped: string[] = []): string[] {
     const starts = skipped.map((name) => encodeKey(namespaceOf(this.user) + name));
@@ -62,6 +78,11 @@ export class Device {
     const rows = tables.flatMap(({ name }) => all(`SELECT * FROM "${String(name)}"`));
     const read = rows.filter(({ key }) => !starts.some((start) => String(key).startsWith(start)));
     return read.flatMap((row) => Object.values(row).flatMap(wordsIn));
+  }
+
+  #delay(name, turn): void {
+    this.#delayed.set(name, turn);
+    void turn.then(() => this.#delayed.get(name) === turn && this.#delayed.delete(name));
   }
 
   #openChannel(name, receive) {

@@ -70,6 +70,7 @@ export function fetchFrom(tab, url, { signal, ...init }) {
     if (fate === "hold" && !(await line.hold())) return false;
     await pass(typeof fate === "number" ? fate : 1);
     await tab.device.waking;
+    await tab.resuming;
     await tab.gates?.[direction].promise;
     if (fate === "reset") fail();
     if (fate === "drop") line.dropped.push(fail);

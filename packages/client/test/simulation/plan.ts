@@ -35,6 +35,8 @@ const TROUBLES = [
   { strikeStorage: 4, stallStorage: 1, closeStorage: 1, healStorage: 2 },
   { weakSignal: 1.5 },
   { restart: 3, failRead: 1.5 },
+  { freeze: 5 },
+  { delayDatabase: 3, reloadOffline: 3, online: 3 },
 ];
 /** A dense plan stays with one name and one device, and begins with a refused draft. */
 const DENSE = [

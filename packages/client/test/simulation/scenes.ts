@@ -27,6 +27,25 @@ const AWAITS = Array.from({ length: AWAITS_MAX + 1 }, (_, awaits) => awaits);
 
 /** A step is its kind, or that and the fields which differ from the defaults. */
 export const SCENES = {
+  "a saved patch and deletion outlive an offline reload while the rows are busy": [
+    "officePatch",
+    ["officePatch", { name: NAMES[2] }],
+    ["open", WHOLE_LIST],
+    ["delayDatabase", { purpose: "records", delayMs: 15_000 }],
+    ["patch", WHOLE_LIST],
+    ["delete", { ...WHOLE_LIST, name: NAMES[2] }],
+    "reloadOffline",
+  ],
+  "a tab is frozen after its patch, while another patches, types and logs out": [
+    "officePatch",
+    "openDocument",
+    ["patch", { pauseMs: 0 }],
+    "freeze",
+    ["openDocument", { slot: 1 }],
+    ["patch", { slot: 1 }],
+    ["type", { slot: 1 }],
+    ["logOut", { slot: 1 }],
+  ],
   "a peer stops at each await of its answer to a collection": [
     ["open", { list: "all" }],
     ...AWAITS.map((awaits) => ["restart", { stop: "close", awaits }]),

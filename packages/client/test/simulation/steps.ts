@@ -7,6 +7,7 @@ import { checkSavedLists, findLastCopies } from "./checks.ts";
 import { forget } from "./forget.ts";
 import { WEAK } from "./network.ts";
 import { NAMES } from "./plan.ts";
+import { reloadOffline } from "./reload.ts";
 import { HOURS_MAX } from "./sites.ts";
 import { LISTS } from "./tab.ts";
 import { jump, now, pass } from "./time.ts";
@@ -163,6 +164,7 @@ const OFFICE_STEPS = {
 
 export const FAULT_STEPS = {
   forget,
+  reloadOffline,
   narrow: setRights,
   widen: setRights,
   demote: setRights,
@@ -203,6 +205,14 @@ export const FAULT_STEPS = {
     await pass(500);
     world.log(`the device of ${device.user} wakes`);
     wake();
+  },
+
+  /** The tab stays frozen until a step uses it. */
+  async freeze(world, step) {
+    const tab = world.tabOf(step);
+    await pass(oneOf([1, 1, 5, 50]));
+    if (tab.isRunning) tab.freeze();
+    await pass(oneOf([1, 1, 15_000]));
   },
 
   /** The user types in a section that the office removes. The tab hears of that, cannot upload, and is reloaded. */
@@ -322,6 +332,13 @@ export const FAULT_STEPS = {
     void device.diskTurn(delayMs);
   },
 
+  delayDatabase(world, step) {
+    const device = world.devices[step.device];
+    const { purpose = oneOf(["records", "records", "queue", "calls"]), delayMs = oneOf([500, 3_000, 15_000]) } = step;
+    world.log(`the database "${purpose}" of ${device.user} stalls for ${delayMs} ms`);
+    device.delayDatabase(purpose, delayMs);
+  },
+
   closeStorage(world, step) {
     const tab = world.tabOf(step);
     tab.log("loses its connections to storage");
@@ -362,6 +379,7 @@ function write(world, step, patch) {
     if (isBlind || world.ledger.changeOf(word).tab?.device === tab.device) change.seen.add(word);
   // No list shows a refused draft that only its document has.
   if (tab.isRefusedDraft(name)) change.draft = inDocument;
+  if (list.state.loaded && list.state.storage === "ready") change.list = list;
   change.isMistyped = patch?.hours > HOURS_MAX;
   change.awaitsStore = () =>
     change.promise === "none" && (list.state.storage === "loading" || !tab.storage.hasOpen("calls"));

@@ -3,6 +3,7 @@ import { FaultyStorage } from "../faults/faulty-storage.ts";
 import { loadClient } from "../faults/runtime.ts";
 import { fetchFrom } from "./network.ts";
 import { URLS } from "./sites.ts";
+import { TabStorage } from "./tab-storage.ts";
 import { wordsIn, wordsOf } from "./words.ts";
 
 /** The lists that a tab can open. They overlap, and two are the same. */
@@ -37,8 +38,13 @@ export class Tab {
   hasChanged = false;
   /** Removes the listeners of its requests' signals, for which Node.js would keep the whole run in memory. */
   readonly killed = new AbortController();
+  /** While the tab is frozen, it resolves at the end of that. The tab gets only the messages of other tabs meanwhile. */
+  resuming: Promise<void> | undefined;
+  #endFreeze;
   readonly #yarrow;
   readonly #events = new EventTarget();
+  readonly #document = new EventTarget();
+  readonly #tabStorage;
 
   constructor(world, device, slot, site) {
     this.world = world;
@@ -49,7 +55,7 @@ export class Tab {
       (start) =>
       (callback, ms, ...values) => {
         const timer = start(() => (this.isRunning ? callback(...values) : clearTimeout(timer)), ms);
-        timer.isHeld = () => !!device.waking;
+        timer.isHeld = () => !!device.waking || (!!this.resuming && this.isRunning);
         return timer;
       };
     const globals = {
@@ -57,14 +63,16 @@ export class Tab {
       setInterval: whileRunning(setInterval),
       fetch: (url, init) => fetchFrom(this, url, init),
       WebSocket: undefined,
+      document: this.#document,
     };
     this.#yarrow = loadClient(globals, this.#events);
     this.storage = new FaultyStorage(device.backEnd, this);
+    this.#tabStorage = new TabStorage(this.storage.backEnd, this);
     this.client = this.#yarrow.connect({
       peers: site === 0 ? URLS : URLS.toReversed(),
       token: async () => device.user,
       offline: device.user,
-      storage: this.storage.backEnd,
+      storage: this.#tabStorage.backEnd,
     });
   }
 
@@ -88,7 +96,23 @@ export class Tab {
   }
 
   emit(type): void {
-    this.#events.dispatchEvent(new Event(type));
+    if (!this.resuming) this.#events.dispatchEvent(new Event(type));
+  }
+
+  freeze(): void {
+    this.log("is frozen");
+    this.#emitAtDocument("freeze");
+    this.resuming = new Promise((resolve) => (this.#endFreeze = resolve));
+    for (const name of this.#tabStorage.connections.values())
+      this.world.report("frozen", "", `${this.label} keeps ${JSON.stringify(name)} open`);
+  }
+
+  resume(): void {
+    if (!this.resuming) return;
+    this.log("resumes");
+    this.resuming = undefined;
+    this.#emitAtDocument("resume");
+    this.#endFreeze();
   }
 
   forget(prefix) {
@@ -171,6 +195,12 @@ export class Tab {
     const isRefused = this.#editorOf(name)?.state.error?.code === "invalid";
     const isOwnTyping = (word) => ledger.changeOf(word).tab === this && !ledger.savedInSessions.has(word);
     return isRefused && this.documentWords(name).every((word) => ledger.changeOf(word).isTyped && isOwnTyping(word));
+  }
+
+  /** The event passes the window first. */
+  #emitAtDocument(type): void {
+    this.#events.dispatchEvent(Object.defineProperty(new Event(type), "target", { value: this.#document }));
+    this.#document.dispatchEvent(new Event(type));
   }
 
   #editorOf(name) {

@@ -87,10 +87,13 @@ class World {
     this.knownFaults.add(fault);
   }
 
-  /** Starts the step's tab unless it is running. */
+  /** Starts the step's tab unless it is running. The user brings a frozen one to the front. */
   tabOf({ device: index, slot, site, hasOutbox }) {
     const device = this.devices[index];
-    if (device.slots[slot]?.isRunning) return device.slots[slot];
+    if (device.slots[slot]?.isRunning) {
+      device.slots[slot].resume();
+      return device.slots[slot];
+    }
     const tab = new Tab(this, device, slot, site);
     device.slots[slot] = tab;
     if (hasOutbox) tab.openOutbox();
@@ -124,6 +127,7 @@ class World {
   /** Ends all faults, and gives everything time to catch up. */
   async calm(): Promise<void> {
     this.log("all faults end");
+    for (const tab of this.tabs) tab.resume();
     for (const device of this.devices) this.setLines(device, ["up", "up"]);
     for (const tab of this.tabs) tab.storage.heal();
     // A request's deadline grows with each failure before it, so it can outlast any fixed wait.
