@@ -46,6 +46,10 @@ const POSTGRES = process.env["YARROW_TEST_POSTGRES"] === undefined ? ["apps/peer
 /** The test behind a real nginx, likewise. */
 const NGINX = process.env["YARROW_TEST_NGINX"] === undefined ? ["apps/acceptance/manual/nginx.e2e.test.ts"] : [];
 
+/** The test behind a real Apache httpd, likewise. */
+const APACHE =
+  process.env["YARROW_TEST_APACHE_MODULES"] === undefined ? ["apps/acceptance/manual/apache.e2e.test.ts"] : [];
+
 /** The tests in WebKit, likewise. */
 const WEBKIT = process.env["YARROW_TEST_WEBKIT"] === undefined ? ["packages/client/test/webkit.e2e.test.ts"] : [];
 
@@ -136,7 +140,7 @@ export default defineConfig({
         isolate: false,
       }),
       project("tests-fake-clock", 1, FAKE_CLOCK, OTHER_TIERS),
-      project("e2e", 2, END_TO_END, [...FIRST, ...LAST, ...POSTGRES, ...NGINX, ...WEBKIT, ...FULL_DISK], {
+      project("e2e", 2, END_TO_END, [...FIRST, ...LAST, ...POSTGRES, ...NGINX, ...APACHE, ...WEBKIT, ...FULL_DISK], {
         isolate: false,
         maxWorkers: END_TO_END_WORKERS,
       }),

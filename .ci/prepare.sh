@@ -230,6 +230,13 @@ prepare_nginx() {
   export YARROW_TEST_NGINX=${YARROW_TEST_NGINX:-nginx}
 }
 
+# This package has only the program and its modules, and starts no service.
+prepare_apache() {
+  PATH=$PATH:/usr/sbin
+  need_debian apache2 apache2-bin
+  export YARROW_TEST_APACHE_MODULES=${YARROW_TEST_APACHE_MODULES:-/usr/lib/apache2/modules}
+}
+
 prepare_postgresql() {
   compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || debian_to_install+=(postgresql)
 }

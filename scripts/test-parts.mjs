@@ -47,7 +47,7 @@ export const PARTS = {
   manual: {
     paths: ["apps/acceptance/manual/", "apps/acceptance/native/", "apps/examples/"],
     steps: ["pack"],
-    programs: ["chromium", "curl", "nginx", "openssl"],
+    programs: ["apache", "chromium", "curl", "nginx", "openssl"],
   },
   packages: {
     paths: ["apps/acceptance/"],
