@@ -104,7 +104,7 @@ export class Sites {
   /** The site's links hang while `work` runs, and a noticeable time longer. `way` is `out`, `in` or `both`. */
   async hang(site, way, work) {
     const { peerId } = site.peer.status();
-    const { links } = [...this.#running].find(({ kernel }) => kernel.store.peerId === peerId);
+    const { links } = [...this.#running].find(({ kernel }) => kernel.store.readPeerId() === peerId);
     this.#hanging.hang({ sockets: links, peerId }, way);
     try {
       await work();
