@@ -30,7 +30,7 @@ export interface Chooser {
 }
 
 /** Under this key, a database has the heir who has opened it last, and the id of their inherited copy. */
-const INHERITANCE = "inheritance";
+const HEIR = "heir";
 
 export class CopyChoice {
   /** Undefined until storage has answered. */
@@ -38,8 +38,8 @@ export class CopyChoice {
   /** The id of the copy with which the Y.Doc was open before. */
   declare earlierId: string | undefined;
   declare inheritedId: string | undefined;
+  declare readonly owner: StoreOwner;
   readonly #document: Chooser;
-  readonly #owner: StoreOwner;
   /** The heir for whom it has chosen last. */
   #heir = "";
   /** The heir and the name with which the document has connected last. */
@@ -47,7 +47,7 @@ export class CopyChoice {
 
   constructor(document: Chooser, owner: StoreOwner, displacedId: string | undefined) {
     this.#document = document;
-    this.#owner = owner;
+    this.owner = owner;
     this.id = displacedId;
   }
 
@@ -55,8 +55,8 @@ export class CopyChoice {
   async choose(current: string | undefined, custom: ObjectStore): Promise<string> {
     const document = this.#document;
     const { doc, exchange } = document;
-    const { heir } = this.#owner;
-    const [lastHeir, stored] = (await custom.get<string[]>(INHERITANCE)) ?? [];
+    const { heir } = this.owner;
+    const [lastHeir, stored] = (await custom.get<string[]>(HEIR)) ?? [];
     let inherited = stored;
     if (heir && heir !== lastHeir) inherited ??= current;
     let adopted: string | undefined;
@@ -70,7 +70,7 @@ export class CopyChoice {
       // before any peer has seen them. It is displaced instead, and reaches this document through the peer.
       if (!exchange.hasReceived || current === this.earlierId) adopted = current;
     }
-    if (heir || lastHeir) custom.put([heir || lastHeir, inherited], INHERITANCE);
+    if (heir || lastHeir) custom.put([heir || lastHeir, inherited], HEIR);
     this.#heir = heir;
     this.inheritedId = inherited;
     if (this.id && !adopted) return this.id;
@@ -82,8 +82,8 @@ export class CopyChoice {
   }
 
   /** A peer has let the user open the name. Returns whether to choose again. Invariant 3. */
-  granted(): boolean {
-    const { heir } = this.#owner;
+  connected(): boolean {
+    const { heir } = this.owner;
     if (this.#document.isDisplaced) return false;
     this.#grant = heir + this.#document.name;
     return !!this.inheritedId || this.#heir !== heir;
