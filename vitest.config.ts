@@ -47,8 +47,7 @@ const POSTGRES = process.env["YARROW_TEST_POSTGRES"] === undefined ? ["apps/peer
 const NGINX = process.env["YARROW_TEST_NGINX"] === undefined ? ["apps/acceptance/manual/nginx.e2e.test.ts"] : [];
 
 /** The test behind a real Apache httpd, likewise. */
-const APACHE =
-  process.env["YARROW_TEST_APACHE_MODULES"] === undefined ? ["apps/acceptance/manual/apache.e2e.test.ts"] : [];
+const APACHE = process.env["YARROW_TEST_APACHE"] === undefined ? ["apps/acceptance/manual/apache.e2e.test.ts"] : [];
 
 /** The tests in WebKit, likewise. */
 const WEBKIT = process.env["YARROW_TEST_WEBKIT"] === undefined ? ["packages/client/test/webkit.e2e.test.ts"] : [];

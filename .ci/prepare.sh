@@ -234,7 +234,7 @@ prepare_nginx() {
 prepare_apache() {
   PATH=$PATH:/usr/sbin
   need_debian apache2 apache2-bin
-  export YARROW_TEST_APACHE_MODULES=${YARROW_TEST_APACHE_MODULES:-/usr/lib/apache2/modules}
+  export YARROW_TEST_APACHE=${YARROW_TEST_APACHE:-apache2}
 }
 
 prepare_postgresql() {

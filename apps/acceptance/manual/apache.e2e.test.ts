@@ -1,4 +1,4 @@
-/** The guide's settings in a real Apache httpd. YARROW_TEST_APACHE_MODULES names the folder of its modules. */
+/** The guide's settings in a real Apache httpd. YARROW_TEST_APACHE names the program of Debian's package. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
@@ -18,9 +18,8 @@ async function startBehindApache(settings) {
   const peer = await startPeer({ authorize: () => ({ user: "ann", access: "write" }), behindProxy: ["loopback"] });
   const folder = temporaryFolder();
   const host = `127.0.0.1:${await freePort()}`;
-  const modules = process.env["YARROW_TEST_APACHE_MODULES"];
   const config = `
-    ${MODULES.map((name) => `LoadModule ${name}_module ${modules}/mod_${name}.so`).join("\n")}
+    ${MODULES.map((name) => `LoadModule ${name}_module /usr/lib/apache2/modules/mod_${name}.so`).join("\n")}
     ServerName localhost
     Listen ${host}
     PidFile httpd.pid
@@ -29,7 +28,8 @@ async function startBehindApache(settings) {
     Group nogroup
     ${settings.replace("127.0.0.1:4321", new URL(peer.url).host)}`;
   writeFileSync(join(folder, "httpd.conf"), config);
-  const apache = spawn("apache2", ["-X", "-d", folder, "-f", "httpd.conf"], { stdio: ["ignore", "ignore", "inherit"] });
+  const words = ["-X", "-d", folder, "-f", "httpd.conf"];
+  const apache = spawn(process.env["YARROW_TEST_APACHE"], words, { stdio: ["ignore", "ignore", "inherit"] });
   await once(apache, "spawn");
   const exited = once(apache, "exit");
   onTestFinished(async () => {
