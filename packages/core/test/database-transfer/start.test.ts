@@ -135,7 +135,7 @@ it("[DBT3] has its own identity, and none of the giver's own state", LONG, async
   );
   const giver = await startGiver({ data: first.data });
   const cursor = select(giver.data, "SELECT epoch || '.1' FROM boot").at(-1);
-  const receiver = await startReceiver([giver]);
+  const receiver = await startReceiver([giver], { authors: false });
   await receiver.ready();
   expect(outcomeOf(receiver)).toBe("copy");
   expect(receiver.peerId).not.toBe(giver.peerId);
