@@ -75,10 +75,5 @@ export const CHANGED_CHARACTERS_MAX = 30;
 export const RETYPED_SHARE = 0.5;
 /** Plain text that a write may replace in one piece around a user's typing, which ends up at its edge. */
 export const REPLACED_CHARACTERS_MAX = 200;
-/** Characters between two pieces of one change, and characters that one piece of it may delete. */
-export const SAME_CHANGE_GAP_MAX = 200;
-export const SAME_CHANGE_DELETED_MAX = 10_000;
-/** Pieces of one change. */
-export const SAME_CHANGE_PIECES_MAX = 1_000;
 /** Runs of concurrent typing that one write may move. Each adds a client id to the document. */
 export const CARRIED_RUNS_MAX = 1_000;

@@ -4,7 +4,8 @@ import * as Y from "yjs";
 import { idSetOf, restoreHidden, textOf } from "../src/conflicts.ts";
 import { KEPT_RANGES_MAX } from "../src/limits.ts";
 import { AuthorDeletions } from "../src/merge/author-deletions.ts";
-import { joinsWord, kindOf } from "../src/merge/late-words.ts";
+import { joinsWord } from "../src/merge/late-words.ts";
+import { kindOf } from "../src/words/split-words.ts";
 import { conflictsOf, docOf, edited, restore, search } from "./conflicts/sites.ts";
 import { FULL, node, paragraph, read, type, typed } from "./editor.ts";
 

@@ -225,30 +225,6 @@ export const BOUNDARIES = {
       };
     },
   ],
-  SAME_CHANGE_GAP_MAX: [
-    200,
-    201,
-    (n) => plain("a".repeat(n), "a".repeat(n + 1), { isVersion: true, meanwhile: typing({ insert: "a" }) }),
-  ],
-  SAME_CHANGE_DELETED_MAX: [
-    10_000,
-    10_001,
-    (n) =>
-      plain(
-        (doc) => (typing({ insert: `a${"x".repeat(n)}a` })(doc), typing({ retain: 1 }, { delete: n })(doc)),
-        "aaa",
-        { isVersion: true, meanwhile: typing({ insert: "a" }) },
-      ),
-  ],
-  SAME_CHANGE_PIECES_MAX: [
-    998,
-    999,
-    (n) =>
-      plain((doc) => times(n, () => typing({ insert: "a" })(doc)), "a".repeat(n + 1), {
-        isVersion: true,
-        meanwhile: typing({ insert: "a" }),
-      }),
-  ],
   CARRIED_RUNS_MAX: [
     1_000,
     1_001,

@@ -186,7 +186,10 @@ it.each([[[0, 2]], [[0]]])("[AGT14] words that one change removes and another ad
 it("[AGT14] the rest of a draft is refused if merging it would give a line that the draft does not have", () => {
   const old = ["Item2 our team training.", "Item3 on all training travel.", "Item4 all and team all and plan budget."];
   const draft = [`${old[0]}\n\nNew plan all budget team all.`, old[1], "Item4 all and team all and with travel team."];
-  expect(acceptSome("markdown", old, draft, [2])).toThrow("have been made already");
+  expect(acceptSome("markdown", old, draft, [2])).toThrow("the base is out of date");
+  const { accept } = start("Call Ann.\n\nThe end.\n");
+  accept("Call Bob.\n\nThe end.\n");
+  expect(() => accept("Call Ann.\n\nCall Bob.\n\nThe end.\n")).toThrow("have been made already");
 });
 
 it("[AGT14] a word that an accepted change shifts within its line of plain text is no move", () => {

@@ -11,13 +11,13 @@
 import * as Y from "yjs";
 import { staleBase } from "../base.ts";
 import { isRowElement } from "../diff/align-blocks.ts";
-import { isWord } from "../diff/align-text.ts";
 import type { Draft } from "../model/draft.ts";
 import { difference, idSetOf, rangesOf } from "../model/id-sets.ts";
 import { counterpart, findItem, itemsOf, offsetId, parentOf, sortedEntries, typeIn } from "../model/items.ts";
 import type { SharedType } from "../model/items.ts";
 import { idBeside, unitAt, unitIn } from "../model/units.ts";
 import type { Formats, Unit } from "../model/units.ts";
+import { isWord } from "../words/split-words.ts";
 import { placeIn, rank } from "./carried-items.ts";
 import type { ClientRange, Place } from "./carried-items.ts";
 import { asTyped, beganWithSpace, findMisplaced } from "./carry-order.ts";
@@ -166,7 +166,7 @@ class Planner {
   #isMovedAndReworded(type: SharedType): boolean {
     if (!(type instanceof Y.XmlText) || type._item?.deleted !== true) return false;
     const old = new FlatText(type, (item) => partsInBase(this.#edits, item));
-    const letters = old.offsetsIn(type).filter((at) => isWord(old.text[at]));
+    const letters = old.offsetsIn(type).filter((at) => isWord(old.text[at]!));
     const copies = letters.flatMap((at) => this.#follow(old.idAt(at)) ?? []);
     if (copies.length === 0 || copies.length === letters.length) return false;
     const all = (this.#wholeText ??= new FlatText(topOf(type), (item) => [item]));

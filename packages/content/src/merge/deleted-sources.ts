@@ -7,12 +7,12 @@
  * 2. The copy is all that a new block has from the base. What the write has added to it makes no sense alone.
  */
 import * as Y from "yjs";
-import { isWord, wordPattern } from "../diff/align-text.ts";
 import { sortedEntries, typeIn } from "../model/items.ts";
 import type { SharedType } from "../model/items.ts";
 import { canonicalJson } from "../model/nodes.ts";
 import { unitsOf } from "../model/units.ts";
 import type { Unit } from "../model/units.ts";
+import { isWord, tokensOf } from "../words/split-words.ts";
 import type { ConcurrentEdits } from "./concurrent-edits.ts";
 
 /** What the write has added to a block whose copied text is deleted. */
@@ -21,8 +21,6 @@ export interface Remnant {
   /** Whether it has more letters and digits than the deleted text. */
   readonly isMostlyNew: boolean;
 }
-
-const LETTER = /[\p{L}\p{N}]/u;
 
 /**
  * Whether some deleted content that `isAffected` has been inserted again since the base: two consecutive
@@ -63,7 +61,7 @@ export function remnantOf(
     for (const { id, text: character } of text instanceof Y.XmlText ? unitsOf(text) : [child]) {
       if (isCopy(id) && !isDeleted(id) && character !== " ") return undefined;
       if (!isDeleted(id)) units.push(id);
-      if (LETTER.test(character)) surplus += isDeleted(id) ? -1 : 1;
+      if (isWord(character)) surplus += isDeleted(id) ? -1 : 1;
     }
   }
   return { units, isMostlyNew: surplus > 0 };
@@ -73,8 +71,8 @@ export function remnantOf(
 function runsOf(units: readonly Unit[], isSelected: (id: Y.ID) => boolean): string[][] {
   const text = units.map((unit) => unit.text || " ").join("");
   const runs: string[][] = [[]];
-  for (const { 0: token, index } of text.matchAll(wordPattern(text))) {
-    if (units.slice(index, index + token.length).every(({ id }) => isSelected(id))) runs.at(-1)!.push(token);
+  for (const { text: token, start } of tokensOf(text)) {
+    if (units.slice(start, start + token.length).every(({ id }) => isSelected(id))) runs.at(-1)!.push(token);
     else if (runs.at(-1)!.length > 0) runs.push([]);
   }
   const others = units.filter(({ item, id }) => !(item.content instanceof Y.ContentString) && isSelected(id));

@@ -7,12 +7,13 @@
  */
 import * as Y from "yjs";
 import { Matching, matchEqual } from "../diff/align-keys.ts";
-import { NODE, isLetter, isWord, wordPattern } from "../diff/align-text.ts";
+import { NODE } from "../diff/align-text.ts";
 import type { Tokens } from "../diff/align-text.ts";
 import { offsetId, typeIn } from "../model/items.ts";
 import type { SharedType } from "../model/items.ts";
 import { canonicalJson } from "../model/nodes.ts";
 import { offsetsBetween } from "../model/sequences.ts";
+import { isLetter, isWord, tokensOf } from "../words/split-words.ts";
 import type { FlatText } from "./flat-text.ts";
 import { CHANGED_CHARACTERS_MAX, CONTEXT_CHARACTERS, PASSAGE_WORDS, RETYPED_SHARE } from "../thresholds.ts";
 
@@ -48,7 +49,7 @@ export class Moves {
     this.sources = new Int32Array(now.text.length).fill(NOWHERE);
     this.survivors = this.targets.slice();
     this.#matchUnchanged();
-    const [left, right] = [tokensOf(old, this.targets), tokensOf(now, this.sources)];
+    const [left, right] = [freeTokens(old, this.targets), freeTokens(now, this.sources)];
     const add = (from: number, to: number): void => {
       for (let at = 0; at < left.lengths[from]!; at++) this.#add(left.starts[from]! + at, right.starts[to]! + at);
     };
@@ -176,7 +177,7 @@ export class Moves {
   #judge({ from, fromEnd, to, toEnd, offsets }: Passage): boolean {
     const { old, now, targets, sources } = this;
     const text = offsets.map((offset, at) => (offsets[at - 1] === offset - 1 ? "" : " ") + old.text[offset]).join("");
-    const words = (text.match(wordPattern(text)) ?? []).filter((token) => isWord(token) || token === NODE).length;
+    const words = tokensOf(text).filter((token) => isWord(token.text) || token.text === NODE).length;
     const isMostlyEqual = offsets.length > RETYPED_SHARE * Math.max(fromEnd - from, toEnd - to);
     const isInWord = (offset: number, target: number): boolean =>
       [0, 1].every((at) => isLetter(old.text[offset + at]) && targets[offset + at] === target + at);
@@ -240,15 +241,14 @@ function widen(from: number, to: number, belongs: (offset: number) => boolean): 
 }
 
 /** The words, other characters and nodes that have no partner yet. */
-function tokensOf(flat: FlatText, partners: Int32Array): Tokens {
+function freeTokens(flat: FlatText, partners: Int32Array): Tokens {
   const tokens: Tokens = { text: flat.text, keys: [], starts: [], lengths: [] };
   for (let start = partners.indexOf(NOWHERE), end; start >= 0; start = partners.indexOf(NOWHERE, end)) {
     const { item, parent } = flat.spanAt(start);
     const node = typeIn(item);
     const limit = flat.ranges.get(node ?? parent)![1];
     for (end = start + 1; end < limit && partners[end] === NOWHERE;) end++;
-    const text = flat.text.slice(start, end);
-    for (const { 0: word, index } of text.matchAll(wordPattern(text))) {
+    for (const { text: word, start: index } of tokensOf(flat.text.slice(start, end))) {
       tokens.keys.push(node === undefined ? word : describe(node));
       tokens.starts.push(start + index);
       tokens.lengths.push(word.length);

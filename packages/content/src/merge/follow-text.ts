@@ -2,7 +2,6 @@
 import * as Y from "yjs";
 import { staleBase } from "../base.ts";
 import { isInRow } from "../diff/align-blocks.ts";
-import { isLetter } from "../diff/align-text.ts";
 import { idSetOf, intersection } from "../model/id-sets.ts";
 import { counterpart, descendantsOf, itemsOf, offsetId, parentOf, typeIn } from "../model/items.ts";
 import type { SharedType } from "../model/items.ts";
@@ -10,6 +9,7 @@ import { offsetsBetween } from "../model/sequences.ts";
 import { idBeside, unitIn } from "../model/units.ts";
 import type { Formats } from "../model/units.ts";
 import { REPLACED_CHARACTERS_MAX } from "../thresholds.ts";
+import { isLetter } from "../words/split-words.ts";
 import { placeIn } from "./carried-items.ts";
 import { changedFormats } from "./concurrent-edits.ts";
 import { DOUBTFUL, NOWHERE } from "./find-moves.ts";

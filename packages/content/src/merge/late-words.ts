@@ -9,6 +9,8 @@ import { idSetOf } from "../model/id-sets.ts";
 import type { IdSet } from "../model/id-sets.ts";
 import { splitRuns } from "../model/sequences.ts";
 import type { Unit } from "../model/units.ts";
+import { kindOf } from "../words/split-words.ts";
+import type { Kind } from "../words/split-words.ts";
 
 export type Role =
   /** Older content. If the author of `complete` typing had deleted it, that would be known. */
@@ -21,9 +23,6 @@ export type Role =
   | "complete"
   /** Typing that may have arrived without them. */
   | "bare";
-
-/** A letter is all that is neither a space nor punctuation, including a plain value of an array. */
-type Kind = "letter" | "punctuation" | "space";
 
 export interface Part {
   readonly kind: Kind;
@@ -52,6 +51,7 @@ export function joinsWord(parts: readonly Part[]): boolean {
   return splitRuns(parts, isOlderSpace).some(isJoined);
 }
 
+/** A plain value of an array counts as a letter. An element or an embed has no text, and stands by itself. */
 export function partsOf(units: Iterable<Unit>, roleOf: (unit: Unit) => Role | undefined): (Part & Pick<Unit, "id">)[] {
   return [...units].flatMap((unit) => {
     const role = roleOf(unit);
@@ -59,12 +59,6 @@ export function partsOf(units: Iterable<Unit>, roleOf: (unit: Unit) => Role | un
     const isValue = content instanceof Y.ContentAny || content instanceof Y.ContentBinary;
     return role === undefined ? [] : { id: unit.id, role, kind: isValue ? "letter" : kindOf(unit.text) };
   });
-}
-
-/** An element or an embed has no text, and stands by itself. */
-export function kindOf(character: string): Kind {
-  if (character.trim() === "") return "space";
-  return /\p{P}/u.test(character) ? "punctuation" : "letter";
 }
 
 function isJoined(word: readonly Part[]): boolean {

@@ -1,7 +1,7 @@
 /** Tells a word that has been changed in its place from one that has moved. "100" in place of "10" is no move of "10". */
 import { counterpart } from "../model/items.ts";
 import { offsetsBetween } from "../model/sequences.ts";
-import { splitWords } from "../words/split-words.ts";
+import { wordsOf } from "../words/split-words.ts";
 import type { ConcurrentEdits } from "./concurrent-edits.ts";
 import { NOWHERE } from "./find-moves.ts";
 import type { Moves } from "./find-moves.ts";
@@ -43,8 +43,4 @@ function isChangedByWrite(old: FlatText, start: number, end: number, written: Fl
   if (at === NOWHERE) return true;
   const isContinued = (beside: number): boolean => written.isSameText(at, beside) && !written.isSpace(beside);
   return !written.text.startsWith(old.text.slice(start, end), at) || [at - 1, at + end - start].some(isContinued);
-}
-
-export function wordsOf(text: string): string[] {
-  return splitWords(text).map(({ start, end }) => text.slice(start, end));
 }

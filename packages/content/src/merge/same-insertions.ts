@@ -1,6 +1,6 @@
 /**
- * Makes content count once if a write inserts it where the same has been inserted since the base, and
- * `counts-once.ts` takes the two for one change.
+ * Makes content count once if a write from a named version inserts it where the same has been inserted since. A reviewer
+ * can then accept one change of a draft, and later the whole draft.
  *
  * Only whole insertions are dropped: the one whose sentences and blocks all occur in the other, in the same order.
  *
@@ -21,7 +21,6 @@ export interface Authors {
   readonly isNew: (id: Y.ID) => boolean;
   /** The client id of the write. */
   readonly writer: number;
-  readonly countsOnce: (surplus: readonly Y.Item[]) => boolean;
   /** Also true for the ids under which the merge has put the write's text in another place. */
   readonly isWriter: (client: number) => boolean;
   /** Whether the write has copied any of the item from another place. */
@@ -37,10 +36,7 @@ export function dropSameInsertions(transaction: Y.Transaction, type: SharedType,
     if (ours === undefined || [...ours.items, ...descendantsOf(ours.items)].some(authors.isCopy)) continue;
     const written = wordingOf(ours.items, ({ deleted }) => !deleted);
     const others = insertions.filter(({ client }) => !authors.isWriter(client));
-    const verdicts = others.map((theirs) => {
-      const verdict = surplusOf(authors, ours, written, theirs);
-      return verdict && authors.countsOnce((verdict.startsWith("ours") ? ours : theirs).items) ? verdict : undefined;
-    });
+    const verdicts = others.map((theirs) => surplusOf(authors, ours, written, theirs));
     const kept = others[verdicts.indexOf("ours")] ?? others[verdicts.indexOf("ours, disputed")];
     if (kept !== undefined) {
       drop(transaction, ours, kept);
@@ -52,7 +48,7 @@ export function dropSameInsertions(transaction: Y.Transaction, type: SharedType,
 }
 
 /** A write uses its client id once, so a client that the base already has is not another write from such a base. */
-export function mayBeWrite({ isNew }: Authors, client: number): boolean {
+function mayBeWrite({ isNew }: Authors, client: number): boolean {
   return isNew(Y.createID(client, 0));
 }
 
@@ -75,7 +71,7 @@ function surplusOf(authors: Authors, ours: Insertion, written: Wording, theirs: 
 }
 
 /**
- * Text is ranked by client id, as in `repair-words.ts`. For blocks the smaller write ranks higher, so that accepting the
+ * Text is ranked by client id, as in `settle-words.ts`. For blocks the smaller write ranks higher, so that accepting the
  * rest of a draft does not replace an accepted block, in which a user may be typing.
  */
 function isRankedHigher({ items }: Insertion, writer: number, rival: number): boolean {

@@ -1,4 +1,9 @@
-/** Applies the rule about words to a merged write. Equal corrections count once, and any other join refuses the write. */
+/**
+ * Applies the rule about words to a merged write. Equal changes count once, and any other join refuses the write.
+ *
+ * Two orders of coffee are two, so equal new words stay twice, unless the base is a named version. The drawback is that two
+ * writers who each raise a count from 1 to 2 leave 2.
+ */
 import type { DisputedWord } from "@yarrow/protocol";
 import * as Y from "yjs";
 import { staleBase } from "../base.ts";
@@ -7,18 +12,30 @@ import { findItem, indexOf, offsetId } from "../model/items.ts";
 import { lastWhere } from "../model/search.ts";
 import { findJoins } from "../words/find-joins.ts";
 import type { Join } from "../words/find-joins.ts";
-import { OTHER } from "../words/stretches.ts";
-import type { Reading } from "../words/stretches.ts";
+import { wordsOf } from "../words/split-words.ts";
+import { BASE, MERGED, MergedText, ONE, OTHER } from "../words/stretches.ts";
+import type { Reading, Unit } from "../words/stretches.ts";
 import type { MergedTexts, PlacedRun } from "./merged-text.ts";
-import { wordsOf } from "./retyped-words.ts";
+
+/** A part of a text that both sides have changed. */
+type Change = Pick<Join, "base" | "sides" | "merged">;
 
 /** Returns the words that stay joined. */
-export function settleWords(transaction: Y.Transaction, texts: MergedTexts): DisputedWord[] {
+export function settleWords(transaction: Y.Transaction, texts: MergedTexts, isVersion: boolean): DisputedWord[] {
   const read = (): JoinedText[] => texts.readIn(transaction).map((runs) => new JoinedText(runs));
-  const found = read();
-  const repairs = found.flatMap((text) => text.joins.filter(isEqualCorrection).map((join) => ({ text, join })));
-  for (const { text, join } of repairs) keepOneSide(transaction.doc, text, join);
-  return (repairs.length > 0 ? read() : found).flatMap((text) => text.joins.map((join) => text.describe(join)));
+  // A diff can put one change at different characters, so the larger parts come first.
+  const finders = [
+    (text: JoinedText) => text.equalChanges("lines").filter((change) => isVersion || !hasMoreWords(change)),
+    (text: JoinedText) => text.equalChanges("words").filter((change) => isVersion || !isAddition(change)),
+    (text: JoinedText) => text.joins.filter(isEqualCorrection),
+  ];
+  let found = read();
+  for (const find of finders) {
+    const repairs = found.flatMap((text) => find(text).map((change) => ({ text, change })));
+    for (const { text, change } of repairs) keepOneSide(transaction.doc, text, change);
+    if (repairs.length > 0) found = read();
+  }
+  return found.flatMap((text) => text.joins.map((join) => text.describe(join)));
 }
 
 class JoinedText {
@@ -26,6 +43,7 @@ class JoinedText {
   /** Each run with its offset among all runs, and in the write's text. */
   readonly #runs: { readonly run: PlacedRun; readonly start: number; readonly writtenStart: number }[] = [];
   readonly #written: string;
+  readonly #text: MergedText;
 
   constructor(runs: readonly PlacedRun[]) {
     let start = 0;
@@ -36,7 +54,20 @@ class JoinedText {
       if ((run.views & OTHER) !== 0) written += run.text;
     }
     this.#written = written;
-    this.joins = findJoins(runs, undefined, refuseUncompared).filter((join) => !isRepeatedEntry(join));
+    this.#text = new MergedText(runs);
+    this.joins = findJoins(this.#text, undefined, refuseUncompared).filter((join) => !isRepeatedEntry(join));
+  }
+
+  /** The lines or words that read the same on both sides, and differently after the merge. */
+  equalChanges(unit: Unit): Change[] {
+    return [...this.#text.passages(unit, COMPARED_CHARACTERS_MAX)].flatMap((offsets) => {
+      const read = (view: number): Reading => this.#text.read(view, offsets);
+      const sides = [read(ONE), read(OTHER)] as const;
+      const merged = read(MERGED);
+      return sides[0].text === sides[1].text && sides[0].text !== merged.text
+        ? { base: read(BASE), sides, merged }
+        : [];
+    });
   }
 
   idAt(offset: number): Y.ID {
@@ -81,7 +112,7 @@ function refuseUncompared(): never {
   );
 }
 
-/** Two orders of coffee are two; see `counts-once.ts`. That does not hold for a word that is doubled, as in "not not". */
+/** A single word that is doubled, as in "not not", is no second entry. */
 function isRepeatedEntry(join: Join): boolean {
   const { base, sides, merged } = join;
   const one = wordsOf(sides[0].text);
@@ -96,12 +127,13 @@ function isEqualCorrection(join: Join): boolean {
   return !isAddition(join) && join.sides[0].text === join.sides[1].text;
 }
 
-/** Whether the first side has kept the words of the base. Text in a script without spaces has no words of its own. */
-function isAddition({ base, sides: [one] }: Join): boolean {
-  const old = wordsOf(base.text);
-  const own = wordsOf(one.text);
-  if (old.length === 0) return !/[^\s\p{P}]/u.test(base.text);
-  return own.length > old.length && includesAll(own, old);
+/** Whether the first side has kept the words of the base, and has more. */
+function isAddition(change: Change): boolean {
+  return hasMoreWords(change) && includesAll(wordsOf(change.sides[0].text), wordsOf(change.base.text));
+}
+
+function hasMoreWords({ base, sides: [one] }: Change): boolean {
+  return wordsOf(one.text).length > wordsOf(base.text).length;
 }
 
 function includesAll(words: readonly string[], wanted: readonly string[]): boolean {
@@ -110,11 +142,15 @@ function includesAll(words: readonly string[], wanted: readonly string[]): boole
 }
 
 /** Undoes one side's way of making the correction. Another peer may merge two writes in the opposite order. */
-function keepOneSide(doc: Y.Doc, text: JoinedText, { base, sides, merged }: Join): void {
+function keepOneSide(doc: Y.Doc, text: JoinedText, { base, sides, merged }: Change): void {
   const shown = new Set(merged.offsets);
+  const old = new Set(base.offsets);
+  // Different embeds read alike.
+  const isEmbed = (offset: number): boolean => !(findItem(doc, text.idAt(offset))?.content instanceof Y.ContentString);
+  if (merged.offsets.some((offset) => !old.has(offset) && isEmbed(offset))) return;
   const missingOf = ({ offsets }: Reading): number[] => offsets.filter((offset) => !shown.has(offset));
   const authorOf = ({ offsets }: Reading): number => {
-    const inserted = offsets.find((offset) => !base.offsets.includes(offset));
+    const inserted = offsets.find((offset) => !old.has(offset));
     return inserted === undefined ? 0 : text.idAt(inserted).client;
   };
   // Typing that follows a moved block may have been put beside another word.

@@ -55,12 +55,10 @@ export const INSERTED: number = ONE | OTHER | MERGED;
 const SIDES = [ONE, OTHER] as const;
 
 /**
- * `runs` is a whole text in order, including what is deleted. Pass anything else that takes a position as "\n". Pass
- * `writers` if a side may be restored, so that no writer's addition becomes a part of `merged`. For `onSkipped`, see
- * `MergedText.stretches`.
+ * Pass `writers` if a side may be restored, so that no writer's addition becomes a part of `merged`. For `onSkipped`, see
+ * `MergedText.passages`.
  */
-export function findJoins(runs: readonly Run[], writers?: LoneWriters, onSkipped?: () => void): Join[] {
-  const text = new MergedText(runs);
+export function findJoins(text: MergedText, writers?: LoneWriters, onSkipped?: () => void): Join[] {
   return [...text.stretches(COMPARED_CHARACTERS_MAX, onSkipped)].flatMap(
     (stretch) => joinIn(text, stretch, writers) ?? [],
   );

@@ -5,7 +5,7 @@
 import { offsetsBetween } from "../model/sequences.ts";
 import { endOf, likenessTo, sentencesOf, startOf, without } from "./side-edits.ts";
 import type { Replacement, SideEdits } from "./side-edits.ts";
-import { isNumber } from "./split-words.ts";
+import { isNumber, isWord } from "./split-words.ts";
 import { BASE } from "./stretches.ts";
 import type { MergedText, Reading } from "./stretches.ts";
 
@@ -27,7 +27,7 @@ function groupAdjacent(text: MergedText, replacements: readonly Replacement[]): 
   for (const replacement of replacements) {
     const last = groups.at(-1);
     const gap = last && text.read(BASE, offsetsBetween(endOf(last.at(-1)!.old), startOf(replacement.old)));
-    if (gap === undefined || /[\p{L}\p{N}\n]/u.test(gap.text)) groups.push([replacement]);
+    if (gap === undefined || isWord(gap.text) || gap.text.includes("\n")) groups.push([replacement]);
     else last!.push(replacement);
   }
   return groups;

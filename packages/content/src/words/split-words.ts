@@ -1,5 +1,8 @@
 /**
- * Cuts text into words. A number is one word with its sign and marks, as in "-2.5", "1,000" and "2027-01-15".
+ * Says what a word is, wherever a merge or a conflict is judged. `../diff/` has its own tokens, because the bytes of an edit
+ * are a format.
+ *
+ * A number is one word with its sign and marks, as in "-2.5", "1,000" and "2027-01-15".
  *
  * Scripts without spaces would need a dictionary, which differs between runtimes. There, and among symbols, a word is a
  * run of numerals or of changed characters.
@@ -9,6 +12,15 @@ export interface Span {
   readonly start: number;
   readonly end: number;
 }
+
+/** A word, or any other character that is not a space. */
+export interface Token {
+  readonly text: string;
+  readonly start: number;
+}
+
+/** A letter is all that is neither a space nor punctuation. */
+export type Kind = "letter" | "punctuation" | "space";
 
 /** Stands for a deleted character that the history no longer has. It counts as part of a word. */
 export const UNKNOWN = "\uFFFD";
@@ -28,6 +40,7 @@ const CLASSES: readonly (readonly [name: string, pattern: RegExp])[] = [
   ["u", /\p{S}|\u200D|\uFE0F/u],
   ["a", /[\p{L}\p{M}_]/u],
 ];
+const ASCII_CLASSES = Array.from({ length: 128 }, (_, code) => findClass(String.fromCharCode(code)));
 /** Matches classes. `N` and `U` are changed characters of the classes `n` and `u`. */
 const WORD =
   /(?:(?<![a0])[-+]{0,4}\.?(?=0))?(?:[a0]|(?<=0)[-.,:'](?=0)|(?<=a)'(?=a))+|[nNU](?:(?<=[nN])[nN]|(?<=[NU])[NU])*/g;
@@ -55,6 +68,40 @@ export function splitWords(text: string, isChanged: (offset: number) => boolean 
   });
 }
 
+/** Without punctuation and symbols. */
+export function wordsOf(text: string): string[] {
+  return tokensOf(text)
+    .map((token) => token.text)
+    .filter(isWord);
+}
+
+/** For comparing whole texts. In scripts without spaces, each character is a token. */
+export function tokensOf(text: string): Token[] {
+  const ends = new Map(splitWords(text).map(({ start, end }) => [start, end]));
+  const tokens: Token[] = [];
+  const visible = /\S/gu;
+  for (let match = visible.exec(text); match !== null; match = visible.exec(text)) {
+    visible.lastIndex = ends.get(match.index) ?? visible.lastIndex;
+    tokens.push({ text: text.slice(match.index, visible.lastIndex), start: match.index });
+  }
+  return tokens;
+}
+
+/** False for punctuation, symbols and inline nodes. */
+export function isWord(text: string): boolean {
+  return /[\p{L}\p{N}]/u.test(text);
+}
+
+/** Whether a character forms one word with its neighbours. */
+export function isLetter(character: string | undefined): boolean {
+  return character !== undefined && "a0".includes(classOf(character));
+}
+
+export function kindOf(character: string): Kind {
+  if (character.trim() === "") return "space";
+  return /\p{P}/u.test(character) ? "punctuation" : "letter";
+}
+
 export function isNumber(word: string): boolean {
   return /^[-−–+±]?\.?\p{N}/u.test(word) || [...word].every((character) => NUMERAL.test(character));
 }
@@ -65,6 +112,10 @@ export function isUnspaced(text: string): boolean {
 }
 
 function classOf(character: string): string {
+  return ASCII_CLASSES[character.charCodeAt(0)] ?? findClass(character);
+}
+
+function findClass(character: string): string {
   const name = CLASSES.find(([, pattern]) => pattern.test(character))?.[0] ?? " ";
   return name === "a" && UNSPACED.test(character) && !/\p{sc=Inherited}/u.test(character) ? "u" : name;
 }

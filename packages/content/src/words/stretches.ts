@@ -28,6 +28,8 @@ export interface Stretch {
   readonly words: ReadonlyMap<number, readonly Reading[]>;
 }
 
+export type Unit = "lines" | "words";
+
 /** The characters on each side of a stretch in which a diff may have confused its words with others. */
 const CONTEXT_CHARACTERS_MAX = 200;
 const SPACE = /[^\S\u00A0\u2009\u202F]/;
@@ -36,6 +38,7 @@ export class MergedText {
   readonly #text: string;
   readonly #views: Uint8Array;
 
+  /** `runs` is a whole text in order, including what is deleted. Pass anything else that takes a position as "\n". */
   constructor(runs: readonly Run[]) {
     this.#text = runs.map(({ text }) => text).join("");
     this.#views = new Uint8Array(this.#text.length);
@@ -76,20 +79,26 @@ export class MergedText {
     return { text: shown.map((offset) => this.#text[offset]).join(""), offsets: shown };
   }
 
-  /**
-   * Only passages with edits of both sides are cut into words, so a long text costs little. A passage is skipped if it
-   * would bring their total beyond `charactersMax`, and `onSkipped` is called.
-   */
+  /** Only passages with edits of both sides are cut into words, so a long text costs little. */
   *stretches(charactersMax: number = Infinity, onSkipped?: () => void): Generator<Stretch> {
+    for (const offsets of this.passages("words", charactersMax, onSkipped)) yield* this.#stretchesIn(offsets);
+  }
+
+  /**
+   * The passages that both sides have edited, each up to a line end or a space that neither has touched. A passage is
+   * skipped if it would bring their total beyond `charactersMax`, and `onSkipped` is called.
+   */
+  *passages(unit: Unit, charactersMax: number, onSkipped?: () => void): Generator<number[]> {
     let remaining = charactersMax;
-    const isSpace = (offset: number): boolean => this.#views[offset] === ALL && SPACE.test(this.#text[offset]!);
+    const isEnd = (offset: number): boolean =>
+      this.#views[offset] === ALL && (unit === "lines" ? this.#text[offset] === "\n" : SPACE.test(this.#text[offset]!));
     for (let next = 0; next < this.#text.length; next++) {
       if (!this.#isChangedBy(ONE, next)) continue;
       let start = next;
-      while (start > 0 && !isSpace(start - 1)) start--;
+      while (start > 0 && !isEnd(start - 1)) start--;
       const offsets: number[] = [];
       let isChangedByBoth = false;
-      for (next = start; next < this.#text.length && !isSpace(next); next++) {
+      for (next = start; next < this.#text.length && !isEnd(next); next++) {
         isChangedByBoth ||= this.#isChangedBy(OTHER, next);
         if (this.#views[next] !== 0 && offsets.length <= remaining) offsets.push(next);
       }
@@ -97,7 +106,7 @@ export class MergedText {
       if (isChangedByBoth && length > remaining) onSkipped?.();
       if (!isChangedByBoth || length > remaining) continue;
       remaining -= length;
-      yield* this.#stretchesIn(offsets);
+      yield offsets;
     }
   }
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { findJoins } from "../../src/words/find-joins.ts";
 import { splitWords } from "../../src/words/split-words.ts";
-import { BASE, MERGED, ONE, OTHER } from "../../src/words/stretches.ts";
+import { BASE, MERGED, MergedText, ONE, OTHER } from "../../src/words/stretches.ts";
 import type { Run } from "../../src/words/stretches.ts";
 
 const VIEWS: Record<string, number> = {
@@ -18,6 +18,8 @@ function runsOf(notation: string): Run[] {
     edit === undefined ? { text: whole, views: BASE | ONE | OTHER | MERGED } : { text: text!, views: VIEWS[edit]! },
   );
 }
+
+const textOf = (notation: string) => new MergedText(runsOf(notation));
 
 describe("words", () => {
   test.each([
@@ -63,7 +65,7 @@ describe("joins", () => {
     ["Hi. [a-We will ][ab-go][b+run][a- home.] Bye.", "", "We will run home.", "run"],
     ["Hi. [a-We rec][ab-ie][b+ei][a-ve it.][a+It is late.] Bye.", "It is late.", "We receive it.", "eiIt is late."],
   ])("[CNF381] %s is a join", (notation, one, other, merged) => {
-    const found = findJoins(runsOf(notation)).map((join) => [...join.sides, join.merged].map(({ text }) => text));
+    const found = findJoins(textOf(notation)).map((join) => [...join.sides, join.merged].map(({ text }) => text));
     expect(found).toEqual([[one, other, merged]]);
   });
 
@@ -86,7 +88,7 @@ describe("joins", () => {
     "今日は[a+とても][b+少し]寒い",
     "服用1[a-0][a+5][b-毫][b+微]克",
   ])("[CNF381] %s is no join", (notation) => {
-    expect(findJoins(runsOf(notation))).toEqual([]);
+    expect(findJoins(textOf(notation))).toEqual([]);
   });
 
   test.each([
@@ -97,11 +99,11 @@ describe("joins", () => {
     ["[a-We rec][ab-ie][b+ei][a-ve it.][a+It is late. Call Kim.]", "It is late.", "We receive it.", "eiIt is late."],
     ["今日は[b-晴れ][b+曇り][a+のち雨]です", "晴れ", "曇り", "曇り"],
   ])("[CNF382] what a side has only added is no part of the join in %s", (notation, one, other, merged) => {
-    const found = findJoins(runsOf(notation)).map((join) => [...join.sides, join.merged].map(({ text }) => text));
+    const found = findJoins(textOf(notation)).map((join) => [...join.sides, join.merged].map(({ text }) => text));
     expect(found).toEqual([[one, other, merged]]);
   });
 
   test("[CNF382] two longer additions that join two numbers have a seam", () => {
-    expect(findJoins(runsOf("[a+Room 12][b+3 pumps]"))).toMatchObject([{ merged: { text: "123" }, seam: 7 }]);
+    expect(findJoins(textOf("[a+Room 12][b+3 pumps]"))).toMatchObject([{ merged: { text: "123" }, seam: 7 }]);
   });
 });

@@ -2,11 +2,11 @@
  * Looks for the words of a removed block in the text that has been written since. Nothing says which of the block's
  * deletions its copy lacks, so each word is tried as it read before each of them, and the longest match counts.
  */
-import { isLetter } from "../../diff/align-text.ts";
 import type { SharedType } from "../../model/items.ts";
 import { splitRuns } from "../../model/sequences.ts";
 import { unitsOf } from "../../model/units.ts";
 import type { Unit } from "../../model/units.ts";
+import { isLetter } from "../../words/split-words.ts";
 
 /** Positions in time are the indexes of updates in a replay. */
 export interface OldCharacter {

@@ -3,11 +3,12 @@
  * it may have replaced.
  */
 import * as Y from "yjs";
-import { joinsWord, kindOf, partsOf } from "../../merge/late-words.ts";
+import { joinsWord, partsOf } from "../../merge/late-words.ts";
 import type { Part, Role } from "../../merge/late-words.ts";
 import type { SharedType } from "../../model/items.ts";
 import { unitsOf } from "../../model/units.ts";
 import type { Unit } from "../../model/units.ts";
+import { kindOf } from "../../words/split-words.ts";
 import type { Run, Tree } from "../model/assemble.ts";
 import { findPosition } from "../model/clues.ts";
 import type { TextPosition } from "../model/clues.ts";
