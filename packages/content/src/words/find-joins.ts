@@ -7,7 +7,7 @@ import { offsetsBetween } from "../model/sequences.ts";
 import { possibleAdditions } from "./possible-additions.ts";
 import { editsOf, endOf, startOf, without } from "./side-edits.ts";
 import type { Replacement, SideEdits } from "./side-edits.ts";
-import { isNumber } from "./split-words.ts";
+import { isLetter, isNumber } from "./split-words.ts";
 import { BASE, MERGED, MergedText, ONE, OTHER } from "./stretches.ts";
 import type { Reading, Run, Stretch } from "./stretches.ts";
 
@@ -108,6 +108,13 @@ function restorableJoinOf(text: MergedText, stretch: Stretch, writers: LoneWrite
     ...additionsIn(writer.runs, offsets, inSideWords),
   }));
   const added = new Set(all.flatMap((one) => [...one.added]));
+  // Two additions that have run into one word cannot both stay as they are.
+  const isTangled = (word: Reading): boolean =>
+    isLetter(word.text[0]) &&
+    word.offsets.every((offset) => added.has(offset)) &&
+    SIDES.every((side) => word.offsets.some((offset) => !text.shows(side, offset)));
+  for (const word of stretch.words.get(MERGED)!.filter(isTangled))
+    for (const offset of word.offsets) added.delete(offset);
   const disputed = stretch.offsets.filter((offset) => !added.has(offset));
   const inStretch = new Set(stretch.offsets);
   const isHere = (reading: Reading): boolean => reading.offsets.some((offset) => inStretch.has(offset));
@@ -136,7 +143,7 @@ function restorableJoinOf(text: MergedText, stretch: Stretch, writers: LoneWrite
  */
 function additionsIn(runs: readonly Run[], offsets: readonly number[], inSideWords: ReadonlySet<number>): Additions {
   const alone = new MergedText(runs);
-  const stretches = [...alone.stretches()];
+  const stretches = alone.parts();
   const edits = stretches.map((stretch) => editsOf(alone, stretch, ONE));
   const inText = (own: readonly number[]): number[] => own.map((at) => offsets[at]!);
   const readingInText = (own: Reading): Reading => ({ text: own.text, offsets: inText(own.offsets) });

@@ -27,10 +27,15 @@ function groupAdjacent(text: MergedText, replacements: readonly Replacement[]): 
   for (const replacement of replacements) {
     const last = groups.at(-1);
     const gap = last && text.read(BASE, offsetsBetween(endOf(last.at(-1)!.old), startOf(replacement.old)));
-    if (gap === undefined || isWord(gap.text) || gap.text.includes("\n")) groups.push([replacement]);
+    const isApart = gap === undefined || isWord(gap.text) || gap.text.includes("\n");
+    if (isApart || [last!.at(-1)!, replacement].some(onlyShiftsWord)) groups.push([replacement]);
     else last!.push(replacement);
   }
   return groups;
+}
+
+function onlyShiftsWord({ old, written, shifted }: Replacement): boolean {
+  return shifted.length > 0 && without(old, written).length === 0;
 }
 
 /** If there are more new words or sentences than lost ones, only a clear likeness shows which of them is the replacement. */

@@ -5,7 +5,7 @@
  */
 import { countWhile } from "../model/search.ts";
 import { offsetsBetween, splitRuns } from "../model/sequences.ts";
-import { isNumber, isUnspaced } from "./split-words.ts";
+import { SENTENCE_END, isNumber, isUnspaced } from "./split-words.ts";
 import { BASE } from "./stretches.ts";
 import type { MergedText, Reading, Stretch } from "./stretches.ts";
 
@@ -31,7 +31,6 @@ export interface SideEdits {
   readonly shifted: readonly Reading[];
 }
 
-const SENTENCE_END = /[\n。！？]|[.!?]\S*\s/u;
 /** A skin tone, a joiner or a combining mark changes the character before it, and cannot stand alone. */
 const EXTENDS_CHARACTER = /^(?:\p{Emoji_Modifier}|\u200D|\p{M})/u;
 

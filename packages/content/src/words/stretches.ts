@@ -1,6 +1,6 @@
 /** Cuts a merged text into the stretches that both sides have edited, and reads the words of each in four ways. */
 import { offsetsBetween } from "../model/sequences.ts";
-import { splitWords } from "./split-words.ts";
+import { SENTENCE_END, kindOf, splitWords } from "./split-words.ts";
 
 /** The readings of a text, as bits: before both edits, after each of them, and after the merge. */
 export const BASE = 1;
@@ -32,6 +32,10 @@ export type Unit = "lines" | "words";
 
 /** The characters on each side of a stretch in which a diff may have confused its words with others. */
 const CONTEXT_CHARACTERS_MAX = 200;
+/** The characters on each side of a space that show whether it is inside a number. */
+const NUMBER_CONTEXT = 5;
+const NUMERIC = /[-−+\p{N}\p{Sc}\uFFFD]/u;
+const VIEWS = [BASE, ONE, OTHER, MERGED];
 const SPACE = /[^\S\u00A0\u2009\u202F]/;
 
 export class MergedText {
@@ -79,9 +83,23 @@ export class MergedText {
     return { text: shown.map((offset) => this.#text[offset]).join(""), offsets: shown };
   }
 
-  /** Only passages with edits of both sides are cut into words, so a long text costs little. */
-  *stretches(charactersMax: number = Infinity, onSkipped?: () => void): Generator<Stretch> {
-    for (const offsets of this.passages("words", charactersMax, onSkipped)) yield* this.#stretchesIn(offsets);
+  /** The smallest stretches. Only passages with edits of both sides are cut into words, so a long text costs little. */
+  parts(charactersMax: number = Infinity, onSkipped?: () => void): Stretch[] {
+    return [...this.passages("words", charactersMax, onSkipped)].flatMap((offsets) => this.#partsOf(offsets));
+  }
+
+  /** A run of words that both sides have changed is one stretch. */
+  stretches(charactersMax: number, onSkipped?: () => void): Stretch[] {
+    const parts = this.parts(charactersMax, onSkipped);
+    const runs: Stretch[][] = [];
+    for (const [at, part] of parts.entries()) {
+      if (at > 0 && this.#areAdjacent(parts[at - 1]!, part)) runs.at(-1)!.push(part);
+      else runs.push([part]);
+    }
+    return runs.map((run) => ({
+      offsets: offsetsBetween(run[0]!.offsets[0]!, run.at(-1)!.offsets.at(-1)! + 1).filter((at) => this.shows(ALL, at)),
+      words: new Map(VIEWS.map((view) => [view, run.flatMap(({ words }) => words.get(view)!)])),
+    }));
   }
 
   /**
@@ -91,7 +109,8 @@ export class MergedText {
   *passages(unit: Unit, charactersMax: number, onSkipped?: () => void): Generator<number[]> {
     let remaining = charactersMax;
     const isEnd = (offset: number): boolean =>
-      this.#views[offset] === ALL && (unit === "lines" ? this.#text[offset] === "\n" : SPACE.test(this.#text[offset]!));
+      this.#views[offset] === ALL &&
+      (unit === "lines" ? this.#text[offset] === "\n" : SPACE.test(this.#text[offset]!) && !this.#isInNumber(offset));
     for (let next = 0; next < this.#text.length; next++) {
       if (!this.#isChangedBy(ONE, next)) continue;
       let start = next;
@@ -142,7 +161,35 @@ export class MergedText {
     return last;
   }
 
-  #stretchesIn(offsets: readonly number[]): Stretch[] {
+  /** Whether only spaces and punctuation of one sentence, which neither side has touched, lie between the two. */
+  #areAdjacent({ offsets: left }: Stretch, { offsets: right }: Stretch): boolean {
+    let gap = "";
+    for (let offset = left.at(-1)! + 1; offset < right[0]!; offset++) {
+      if (this.#views[offset] === 0) continue;
+      if (this.#views[offset] !== ALL || kindOf(this.#text[offset]!) === "letter") return false;
+      gap += this.#text[offset];
+    }
+    return !SENTENCE_END.test(gap);
+  }
+
+  /** Whether a space is inside a number, as in "1 000", and neither side has put another word beside it. */
+  #isInNumber(offset: number): boolean {
+    const beside = (view: number, step: number): string[] => {
+      const characters: string[] = [];
+      for (let at = offset + step; characters.length < NUMBER_CONTEXT && at in this.#views; at += step)
+        if (this.shows(view, at)) characters.push(this.#text[at]!);
+      return characters;
+    };
+    const isNumeric = (view: number): boolean => [-1, 1].every((step) => NUMERIC.test(beside(view, step)[0] ?? ""));
+    const isInWord = (view: number): boolean => {
+      const before = beside(view, -1).reverse().join("");
+      const words = splitWords(before + this.#text[offset] + beside(view, 1).join(""));
+      return words.some(({ start, end }) => start < before.length && before.length < end);
+    };
+    return isNumeric(ONE) && isNumeric(OTHER) && VIEWS.some(isInWord);
+  }
+
+  #partsOf(offsets: readonly number[]): Stretch[] {
     const readings = this.#wordsIn(offsets);
     const counts = Map.groupBy([...readings.values()].flat(), (word) => word);
     const inChangedWords = new Set(
@@ -169,19 +216,19 @@ export class MergedText {
       }));
   }
 
-  /** A list stays a list, even if an edit makes it look like one number, as from "7,12,300" to "7,120,300". */
+  /** A list stays a list, even if an edit makes it look like one number, as from "7,120,30" to "7,120,300". */
   #wordsIn(offsets: readonly number[]): Map<number, Reading[]> {
     const base = this.read(BASE, offsets);
     const spans = splitWords(base.text);
     const listCommas = new Set(
       spans.flatMap(({ end }, at) =>
-        base.text[end] === "," && spans[at + 1]?.start === end + 1 ? base.offsets[end]! : [],
+        /[,，]/.test(base.text.charAt(end)) && spans[at + 1]?.start === end + 1 ? base.offsets[end]! : [],
       ),
     );
     const known = new Map<string, Reading>();
     const wordsOf = (view: number): Reading[] => {
       const shown = this.read(view, offsets);
-      const text = shown.text.replaceAll(",", (comma, at: number) =>
+      const text = shown.text.replaceAll(/[,，]/g, (comma, at: number) =>
         listCommas.has(shown.offsets[at]!) ? " " : comma,
       );
       return splitWords(text, (at) => this.#views[shown.offsets[at]!] !== ALL).map(({ start, end }) => {
@@ -190,7 +237,7 @@ export class MergedText {
         return known.getOrInsert(key, word);
       });
     };
-    return new Map([BASE, ONE, OTHER, MERGED].map((view) => [view, wordsOf(view)]));
+    return new Map(VIEWS.map((view) => [view, wordsOf(view)]));
   }
 
   #isChangedByBoth(offsets: readonly number[]): boolean {

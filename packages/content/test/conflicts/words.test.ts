@@ -341,6 +341,43 @@ it("[CNF383] a passage is restored whole if its editor has stored each key as a 
   }
 });
 
+/** Selects a passage and types over it, in an editor that stores each key as a difference from the left. */
+const typeOver = (page, fresh) => (doc) => {
+  for (let length = 1; length <= fresh.length; length++)
+    correct(textOf(doc).toString(), page(fresh.slice(0, length)))(doc);
+};
+
+it.each([
+  ["3 May", "4 June", "5 July"],
+  ["10 mg", "15 mg", "20 mg"],
+  ["Ann Lee, room 4", "Kim Park, hall 7", "Bob Stone, yard 9"],
+  ["12 000", "13 000", "12 500"],
+  ["$19.99", "$24.99", "€19.99"],
+])("[CNF1100] [CNF380] one choice settles %s, which two users have typed over", (old, ...passages) => {
+  const page = (passage: string): string => `Meet on ${passage} now.`;
+  const edits = passages.map((fresh) => typeOver(page, fresh));
+  expect(restoredTexts(merge(plain(page(old)), edits))).toEqual(passages.map(page));
+});
+
+it("[CNF1100] no choice leaves two added words that have run together", () => {
+  const page = (passage: string): string => `Give ${passage} now.`;
+  const edits = ["about 4", "say 5"].map((fresh) => typeOver(page, fresh));
+  const restored = restoredTexts(merge(plain(page("20")), edits));
+  expect(restored).toHaveLength(2);
+  expect(restored.join()).not.toContain("aboutsay");
+});
+
+it("[CNF385] a stored finding whose word is a part of a number stays open", () => {
+  const { log, findings } = merge(plain("Pay # 10 000"), [correct("10 000", "15"), correct("10 000", "20")]);
+  const { hasWholeNumbers: _, ...clue } = findings[0].join.clue;
+  const stored = { ...findings[0], join: { ...findings[0].join, clue } };
+  const doc = docOf([...log, ...edited(log, correct("# ", "$"))]);
+  const [open, closed] = [stored, findings[0]].map((finding) => openWords(doc, [finding], idSetOf([])));
+  expect(closed).toEqual([]);
+  chooseWord(open[0], { fence: new Set() }, true);
+  expect(textOf(doc).toString()).toBe("Pay $15");
+});
+
 it("[CNF382] restoring either side parts two additions that have joined two numbers", () => {
   const { restore } = merge(plain("Log\n"), [correct("Log\n", "Log\nRoom 12"), correct("Log\n", "Log\n3 pumps")]);
   expect([0, 1].map((user) => textOf(restore(user)).toString())).toEqual([

@@ -105,6 +105,11 @@ function joinRuns(runs: WordEdit["runs"]): WordEdit["runs"] {
   return joined;
 }
 
+/** A currency sign beside a disputed number belongs to the chosen one. */
 function runTogether(left: string, right: string): boolean {
-  return left !== "" && splitWords(left + right).some(({ start, end }) => start === 0 && end > 1);
+  return (
+    left !== "" &&
+    !/\p{Sc}/u.test(left + right) &&
+    splitWords(left + right).some(({ start, end }) => start === 0 && end > 1)
+  );
 }

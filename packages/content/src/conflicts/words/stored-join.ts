@@ -32,6 +32,8 @@ export interface StoredDoubt {
 export interface WordClue {
   /** The lengths of the words that touch it, before and after. */
   readonly edges: readonly [number, number];
+  /** Without it, `edges` may end at a number's spaces, commas and currency sign. */
+  readonly hasWholeNumbers?: true;
   /** The hashes of the words around it. */
   readonly context: readonly number[];
   /** How many of them another place must have, to be this one after a move. */

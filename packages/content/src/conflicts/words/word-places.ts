@@ -55,7 +55,8 @@ export class WordPlaces {
       (one) => one.line !== line || one.start !== start,
     );
     const best = Math.max(0, ...others.map((other) => matchesOf(context, other.context)));
-    return { edges: edgesOf(line.text, start, end), context, matchesMin: Math.max(best + 1, halfOf(context)) };
+    const matchesMin = Math.max(best + 1, halfOf(context));
+    return { edges: edgesOf(line.text, start, end), hasWholeNumbers: true, context, matchesMin };
   }
 
   /** Undefined if a user has edited or removed the word. */
@@ -117,8 +118,10 @@ export class WordPlaces {
 }
 
 function unlessExtended({ clue }: StoredJoin, place: WordPlace): WordPlace | undefined {
-  const edges = edgesOf(place.line.text, place.start, place.end);
-  return edges.every((length, side) => length === clue.edges[side]) ? place : undefined;
+  const fits = (text: string): boolean =>
+    edgesOf(text, place.start, place.end).every((length, side) => length === clue.edges[side]);
+  const { text } = place.line;
+  return fits(text) || (!clue.hasWholeNumbers && fits(text.replaceAll(/[ ,，\p{Sc}]/gu, ";"))) ? place : undefined;
 }
 
 function offsetsOf({ parts }: StoredJoin): number[] {
