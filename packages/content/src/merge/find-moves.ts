@@ -249,7 +249,7 @@ function freeTokens(flat: FlatText, partners: Int32Array): Tokens {
     const limit = flat.ranges.get(node ?? parent)![1];
     for (end = start + 1; end < limit && partners[end] === NOWHERE;) end++;
     for (const { text: word, start: index } of tokensOf(flat.text.slice(start, end))) {
-      tokens.keys.push(node === undefined ? word : describe(node));
+      tokens.keys.push(node === undefined ? word : describeLeaf(node));
       tokens.starts.push(start + index);
       tokens.lengths.push(word.length);
     }
@@ -258,7 +258,7 @@ function freeTokens(flat: FlatText, partners: Int32Array): Tokens {
 }
 
 /** Also reads the attributes of a deleted element. */
-function describe(type: SharedType): string {
+export function describeLeaf(type: SharedType): string {
   const attrs = [...type._map].map(([key, { content }]) => [key, content.getContent().at(-1) as unknown]);
   return `<${type instanceof Y.XmlElement ? type.nodeName : ""}${canonicalJson(Object.fromEntries(attrs))}>`;
 }

@@ -22,10 +22,19 @@ import { describeReturned } from "./describe-returned.ts";
 import { isSameSender, namedBy } from "./late-side.ts";
 import type { Replay } from "./replay.ts";
 
-/** All deletions that a returning client had. */
+/** What a returning client had. Its state may have changed nothing, and is then not in the log. */
 export interface SentDeletions {
+  /** Its deletions that this peer had too. */
   readonly update: Uint8Array;
   readonly user: string;
+  readonly clocks?: SenderClocks;
+}
+
+export interface SenderClocks {
+  /** The sender's clocks, where they were lower than this peer's. */
+  readonly lacked: ReadonlyMap<number, number>;
+  /** One of the ids that it has brought, if any. */
+  readonly brought: Y.ID | undefined;
 }
 
 /** The removed blocks in which one side may have deleted something. */
@@ -74,7 +83,7 @@ export function findLateDeletions(
 }
 
 /** The new updates whose senders may have lacked deletions of this peer. */
-function lateArrivals({ arrivals }: Replay, isNew: (row: Row) => boolean): Arrival[] {
+export function lateArrivals({ arrivals }: Replay, isNew: (row: Row) => boolean): Arrival[] {
   return arrivals.all.filter(
     ({ row, segment, isFirst }) => !isFirst && isNew(row) && (segment.source === "repair" || isLate(segment)),
   );

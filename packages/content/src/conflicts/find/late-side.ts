@@ -19,12 +19,12 @@ export class LateSide {
   /** The updates that its sender lacked. Those before its first one may be missing. */
   readonly #others: readonly Arrival[];
 
-  /** `latest` must be the last of the arrivals. */
   static of(arrivals: Arrivals, latest: Arrival): LateSide {
     const { unseen, behind, sender, source } = latest.segment;
     const stated = unseen && Y.decodeSnapshot(unseen);
-    if (sender === undefined) return new LateSide(latest, [latest], [], stated!);
-    const { all } = arrivals;
+    if (sender === undefined || !(stated ?? behind))
+      return new LateSide(latest, [latest], [], stated ?? Y.emptySnapshot);
+    const all = arrivals.all.slice(0, latest.index + 1);
     const first =
       stated === undefined
         ? all.findLastIndex(({ row }) => row.sequence! <= behind!.position) + 1

@@ -105,9 +105,11 @@ export class Outline {
    * `isLive` says that the update comes from a connected editor. After this has returned false, the outline no longer
    * describes the document.
    */
-  admits(update: Uint8Array, isLive = false): boolean {
+  admits(update: Uint8Array, isLive = false, isRepair = false): boolean {
     const { structs, ds } = Y.decodeUpdate(update);
     if (!structs.every((struct) => struct instanceof Y.Item)) return false;
+    // A block from an outage may be the copy of one that this side has removed.
+    if (isRepair && structs.some((item) => typeIn(item) instanceof Y.XmlFragment)) return false;
     return (
       this.#hidesNothing(structs, ds) && this.#hasNoRival(structs, ds, isLive) && this.#isNoRepair(structs, ds, isLive)
     );

@@ -2,11 +2,10 @@
  * Puts findings together into conflicts. The result depends only on the set of findings, so it is the same on every
  * peer, however the findings overlap. A conflict is what one Yjs client has written at one place.
  */
-import { createHash } from "node:crypto";
 import * as Y from "yjs";
 import type { IdSet } from "../../model/id-sets.ts";
 import { canonicalJson } from "../../model/nodes.ts";
-import { detailOf, idsOf, lengthOf } from "./finding.ts";
+import { detailOf, idsOf, lengthOf, shortHashOf } from "./finding.ts";
 import type { Clue, Content, Finding, Id, Piece, Place } from "./finding.ts";
 import { LINE_BREAK, NODE_TYPE } from "./lexical.ts";
 
@@ -86,7 +85,7 @@ export function assemble(findings: readonly Finding[], resolved: IdSet): HiddenC
       if (runs.length === 0) continue;
       const sources = group.atoms.filter(isOpen).map(({ finding }) => finding);
       conflicts.push({
-        id: `c${createHash("sha256").update(`${client} ${placeId}`).digest("hex").slice(0, 24)}`,
+        id: `c${shortHashOf(`${client} ${placeId}`)}`,
         place,
         key,
         // Restoring an overwritten value replaces the key's value, so it must include what was restored before.

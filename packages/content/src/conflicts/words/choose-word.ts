@@ -96,7 +96,7 @@ function positionOf({ join, place: { line } }: WordChoice, { removed, at }: Word
 }
 
 /** A run may end inside a surrogate pair. */
-function joinRuns(runs: WordEdit["runs"]): WordEdit["runs"] {
+export function joinRuns(runs: WordEdit["runs"]): WordEdit["runs"] {
   const joined: WordEdit["runs"][number][] = [];
   for (const { text, formats } of runs) {
     const continues = joined.length > 0 && canonicalJson(joined.at(-1)!.formats) === canonicalJson(formats);

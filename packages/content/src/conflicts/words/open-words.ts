@@ -1,12 +1,11 @@
 /** Puts the findings of joined words together, and shows each side as a conflict. */
-import { createHash } from "node:crypto";
 import * as Y from "yjs";
 import { CONFLICT_VALUE_CHARACTERS_MAX } from "../../limits.ts";
 import { idSetOf, union } from "../../model/id-sets.ts";
 import type { IdSet } from "../../model/id-sets.ts";
 import { findItem, offsetId } from "../../model/items.ts";
 import { offsetsBetween } from "../../model/sequences.ts";
-import { idsOf } from "../model/finding.ts";
+import { idsOf, shortHashOf } from "../model/finding.ts";
 import type { Finding } from "../model/finding.ts";
 import { placeOf, settledCharacters } from "../model/rivals.ts";
 import type { ShownRival } from "../model/rivals.ts";
@@ -109,7 +108,7 @@ function conflictsOf({ findings, sides }: Sides, place: WordPlace): WordConflict
     join,
     place: { id: name },
   } = findings[0]!;
-  const group = `w${hashOf(name)}`;
+  const group = `w${shortHashOf(name)}`;
   const characters = union(...findings.map((one) => mergedIds(one.join)));
   const ids = union(idsOf(findings.flatMap(({ pieces }) => pieces)), settledCharacters(characters));
   const atMs = Math.min(...findings.map((one) => one.atMs));
@@ -123,7 +122,7 @@ function conflictsOf({ findings, sides }: Sides, place: WordPlace): WordConflict
     const side = copies.find(({ isPartial }) => !isPartial) ?? copies[0]!;
     const kept = sideIds(side);
     return {
-      id: `c${hashOf(`${name} ${key}`)}`,
+      id: `c${shortHashOf(`${name} ${key}`)}`,
       group,
       join,
       place,
@@ -164,8 +163,4 @@ function rangeOf({ line, start, end }: WordPlace, join: StoredJoin): { from: Pos
       ? beside(line.idAt(start - 1), -1)
       : beside(line.text === "" ? Y.createID(...join.start) : line.idAt(0), 0);
   return { from, to: from };
-}
-
-function hashOf(text: string): string {
-  return createHash("sha256").update(text).digest("hex").slice(0, 24);
 }

@@ -162,7 +162,7 @@ function contextOf(text: string, start: number, end: number): number[] {
 }
 
 /** FNV-1a. */
-function hashOf(word: string): number {
+export function hashOf(word: string): number {
   return word.split("").reduce((hash, unit) => Math.imul(hash ^ unit.charCodeAt(0), 16_777_619), 2_166_136_261);
 }
 

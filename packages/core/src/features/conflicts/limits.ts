@@ -15,6 +15,8 @@ export const SURPLUS_PAUSE_MAX_MS = 3_600_000;
 export const GONE_WORDS_KEPT_MS = 86_400_000;
 /** The texts that one listing has as the `value` of joined words. Further ones have only the word. */
 export const WORD_VALUES_CHARACTERS_MAX = 1024 * 1024;
+/** Findings of blocks that a peer remembers to have looked up in its log. It looks up a forgotten one again. */
+export const WITNESSED_BLOCKS_MAX = 10_000;
 
 /** The pause between a change and its examination, in which further changes gather. */
 export const SEARCH_DELAY_MS = 500;

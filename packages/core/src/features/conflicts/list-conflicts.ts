@@ -1,6 +1,6 @@
 /** Shows the open conflicts of a document as the API does, in the worker thread. */
 import { currentIn, isOutdated, pathOf, rangesOf } from "@yarrow/content/conflicts";
-import { showRival, showWord, textOf, valueOf } from "@yarrow/content/conflicts";
+import { showBlock, showRival, showWord, textOf, valueOf } from "@yarrow/content/conflicts";
 import type { RivalConflict } from "@yarrow/content/conflicts";
 import type { ArrivalSequence, Store } from "@yarrow/replica";
 import type { Conflict } from "../../api/conflicts.ts";
@@ -21,6 +21,8 @@ export interface Listed {
   readonly hasRivals: boolean;
   /** Whether it has findings of words. One that is not listed can return, as when its paragraph is pasted again. */
   readonly hasWords: boolean;
+  /** Names its findings of blocks, including those that wait for a witness. */
+  readonly blocks: readonly string[];
   /** Some may be missing, because a ledger is damaged, or the document from which rivals are read. */
   readonly isPartial: boolean;
   /** The ids of those that a user has caused by restoring. A listener that restores them again would never end. */
@@ -49,9 +51,9 @@ export function listOpen(
   const allChanges =
     doc && listChanges(store, name, open, doc, restoreOptions(store, name, schema, true, known.resolved));
   let wordCharacters = 0;
-  const conflicts = open.map(({ id, kind, atMs, parts, version, rival, word, unlisted, lateBy }): Conflict => {
+  const conflicts = open.map(({ id, kind, atMs, parts, version, rival, word, block, unlisted, lateBy }): Conflict => {
     const scopes = version === undefined ? holders.map(String) : [scopeOf(version)];
-    const side = rival ?? word;
+    const side = rival ?? word ?? block;
     const authors = (side === undefined ? parts : [side]).map((part) => {
       const recorded = rangesOf(part.authored).flatMap(({ id: { client, clock }, length }) =>
         scopes
@@ -64,6 +66,7 @@ export function listOpen(
     const [by = null, ...others] = new Set(given === undefined ? authors.flat() : [given]);
     const origin = { by: others.length === 0 ? by : null, at: new Date(atMs) };
     if (rival !== undefined) return { id, name, kind, ...withChanges(rival), ...origin };
+    if (block !== undefined) return { id, name, kind, ...showBlock(block), ...origin };
     if (word !== undefined) {
       wordCharacters += word.place.line.text.length;
       return { id, name, kind, ...showWord(word, wordCharacters <= WORD_VALUES_CHARACTERS_MAX), ...origin };
@@ -99,17 +102,18 @@ function joinsOf(
   const own = ledgers.filter(({ holder }) => holder >= incarnationOf(store, name));
   const findings = own.flatMap(({ decoded }) => decoded);
   const rivals = findings.filter((one) => one.rivals !== undefined);
-  const hasWords = findings.some(({ join }) => join !== undefined);
+  const hasWords = findings.some(({ join, block }) => (join ?? block) !== undefined);
   const rejoined = open.flatMap(({ id, rival }) => (rival?.isRejoined ? id : []));
   const document = rivals.length === 0 && !hasWords ? undefined : readAlive(store, name);
   const lacksRivals = document !== undefined && (document.state === "incomplete" || present() === undefined);
   return {
     rejoined,
     hasWords,
+    blocks: findings.flatMap(({ block, place }) => (block ? place.id : [])),
     isPartial: lacksRivals || ledgers.some((ledger) => ledger.row.quarantined),
     hasRivals:
       lacksRivals ||
-      open.some(({ word }) => word !== undefined) ||
+      open.some(({ word, block }) => (word ?? block) !== undefined) ||
       rivals.some((one) => present() === undefined || !isOutdated(present()!, one)),
   };
 }

@@ -1,7 +1,23 @@
 /** Reads the open conflicts of a document from its ledgers and kept versions, in the worker thread. */
 import { assemble, decodeFinding, decodeIdSet, difference, encodeIdSet, openRivals } from "@yarrow/content/conflicts";
-import { idSetOf, idsOf, intersection, openWords, overlaps, rangesOf, union } from "@yarrow/content/conflicts";
-import type { Finding, HiddenContent, IdSet, RivalConflict, WordConflict } from "@yarrow/content/conflicts";
+import {
+  idSetOf,
+  idsOf,
+  intersection,
+  openBlocks,
+  openWords,
+  overlaps,
+  rangesOf,
+  union,
+} from "@yarrow/content/conflicts";
+import type {
+  BlockConflict,
+  Finding,
+  HiddenContent,
+  IdSet,
+  RivalConflict,
+  WordConflict,
+} from "@yarrow/content/conflicts";
 import { lastAlive } from "@yarrow/protocol";
 import type { Store } from "@yarrow/replica";
 import type * as Y from "yjs";
@@ -28,12 +44,13 @@ export interface OpenConflict {
   readonly id: string;
   readonly kind: Conflict["kind"];
   readonly atMs: number;
-  /** One, unless it has `version`, `rival`, `word` or `unlisted`. */
+  /** One, unless it has `version`, `rival`, `word`, `block` or `unlisted`. */
   readonly parts: readonly HiddenContent[];
   readonly ids: IdSet;
   readonly version?: KeptVersion | undefined;
   readonly rival?: RivalConflict;
   readonly word?: WordConflict;
+  readonly block?: BlockConflict;
   /** It stands for at least this many joined words, which exceed the limits. */
   readonly unlisted?: number;
   /** After a move: the user who has made all that forwarding `version` would bring along, or null. */
@@ -106,7 +123,7 @@ export function readOpen(
     }
   }
   // The sides of one word stay together.
-  const keyOf = ({ id, word }: OpenConflict): string => (word === undefined ? id : `c${word.group.slice(1)}${id}`);
+  const keyOf = ({ id, word, block }: OpenConflict): string => `${((word ?? block)?.group ?? id).slice(1)}${id}`;
   return open.sort((left, right) => left.atMs - right.atMs || (keyOf(left) < keyOf(right) ? -1 : 1));
 }
 
@@ -169,12 +186,21 @@ function visibleConflicts(
   const base = { kind: "overwritten", parts: [] } as const;
   const surplus = openSurplus({ findings, resolved });
   const doc =
-    surplus.length > 0 || findings.some(({ rivals, join }) => (rivals ?? join) !== undefined) ? present() : undefined;
+    surplus.length > 0 || findings.some(({ rivals, join, block }) => (rivals ?? join ?? block) !== undefined)
+      ? present()
+      : undefined;
   if (doc === undefined) return [];
   const words = openWords(doc, findings, resolved);
   const rivals = openRivals(doc, findings, union(resolved, ...words.map(({ ids }) => ids)));
   const open: OpenConflict[] = [
     ...words.map((word) => ({ ...base, id: word.id, atMs: word.atMs, ids: word.ids, word })),
+    ...openBlocks(doc, findings, resolved).map((block) => ({
+      ...base,
+      id: block.id,
+      atMs: block.atMs,
+      ids: block.ids,
+      block,
+    })),
     ...rivals.map((rival) => ({ ...base, id: rival.id, atMs: rival.atMs, ids: rival.ids, rival })),
   ];
   if (surplus.length === 0) return open;

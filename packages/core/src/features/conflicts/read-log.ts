@@ -61,6 +61,14 @@ export function positionOfLateSenders(
   return position;
 }
 
+/** The updates of an incarnation's log, beginning with the latest. */
+export function* readLatestUpdates(store: Store, { name, incarnation }: NamedIncarnation): Generator<Uint8Array> {
+  const id = store.readDocument(name)?.id ?? 0;
+  let [row] = store.readLogBefore(id, store.lastSequence() + 1, 1);
+  for (; row !== undefined && row.incarnation >= incarnation; [row] = store.readLogBefore(id, row.sequence, 1))
+    for (const { update } of row.segments?.toReversed() ?? []) yield update;
+}
+
 /**
  * All that this peer still has of a document, also under its former names. Unlike the latest snapshot, it has the
  * blocks that were removed within the history window.

@@ -110,7 +110,7 @@ export function encodeWithin(
 /** The number of conflicts that the findings can be listed as. */
 export function countOf(findings: readonly Finding[], resolved: IdSet): number {
   const joins = new Set(
-    findings.flatMap(({ rivals, join, place }) => ((rivals ?? join) === undefined ? [] : place.id)),
+    findings.flatMap(({ rivals, join, block, place }) => ((rivals ?? join ?? block) === undefined ? [] : place.id)),
   );
   return assemble(findings, resolved).length + 2 * joins.size;
 }

@@ -2,9 +2,12 @@
  * Remembers what returning clients had deleted, until the search. The log cannot have a deletion in a removed block,
  * because it changes nothing.
  */
+import { isDeepStrictEqual } from "node:util";
 import type { SentDeletions } from "@yarrow/content/conflicts";
 import { Cache } from "../../base/caches/cache.ts";
 import { SENT_DELETIONS_BYTES_MAX, SENT_DELETIONS_MAX } from "./limits.ts";
+
+const CLOCK_BYTES = 32;
 
 export class ReturnedClients {
   readonly #entries = new Cache<string, readonly SentDeletions[]>({ sizeMax: SENT_DELETIONS_BYTES_MAX });
@@ -16,7 +19,7 @@ export class ReturnedClients {
   /** Tabs that have left at the same time and have deleted nothing send the same. */
   add(name: string, sent: SentDeletions): void {
     const others = this.of(name);
-    if (others.some(({ update }) => Buffer.compare(update, sent.update) === 0)) return;
+    if (others.some((other) => isDeepStrictEqual(other, { ...sent, user: other.user }))) return;
     this.#set(name, [...others, sent].slice(-SENT_DELETIONS_MAX));
   }
 
@@ -27,7 +30,10 @@ export class ReturnedClients {
   }
 
   #set(name: string, all: readonly SentDeletions[]): void {
-    const bytes = all.reduce((sum, { update }) => sum + update.length, 0);
+    const bytes = all.reduce(
+      (sum, { update, clocks }) => sum + update.length + CLOCK_BYTES * (clocks?.lacked.size ?? 0),
+      0,
+    );
     this.#entries.set(name, all, bytes);
   }
 }

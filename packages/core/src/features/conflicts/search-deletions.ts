@@ -1,11 +1,13 @@
-/** Lists deletions that the move of a block has undone, in the worker thread. */
+/** Lists deletions that the move of a block has undone, and blocks that both sides have moved, in the worker thread. */
 import { Replay, findLateDeletions, joinFinding } from "@yarrow/content/conflicts";
-import type { Row, SentDeletions } from "@yarrow/content/conflicts";
+import { findBlocks, lateSenders, senderOfState, sharesDeletion } from "@yarrow/content/conflicts";
+import type { Row, Sender, SentDeletions } from "@yarrow/content/conflicts";
 import { isAlive } from "@yarrow/protocol";
 import type { ArrivalSequence, Store } from "@yarrow/replica";
+import type { NamedIncarnation } from "../../companions/records.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import { readRecorded } from "./open-conflicts.ts";
-import { readWholeLog } from "./read-log.ts";
+import { readLatestUpdates, readWholeLog } from "./read-log.ts";
 import type { StoredRow } from "./read-log.ts";
 import { recordWords } from "./record-words.ts";
 import type { Recording, Rules } from "./record.ts";
@@ -22,11 +24,20 @@ export function searchDeletions(
 ): Recording {
   const place = { name, incarnation: incarnationOf(store, name) };
   if (!isAlive(place.incarnation)) return { writes: [] };
+  const tabs = sent.flatMap(senderOfState).filter((sender) => hasDeletedToo(store, place, sender));
+  if (sent.length > 0 && tabs.length === 0 && sent.every(({ clocks }) => clocks !== undefined)) return { writes: [] };
   const replay = new Replay([], schema, () => false);
   replay.applyAll(readWholeLog(store, place));
   const isNew = (row: Row): boolean => (row as StoredRow).sequence > after;
   const words = findLateDeletions(replay, isNew, sent)
     .filter(({ key }) => key === null || !ignored.includes(key))
     .map((join) => joinFinding(join, Date.now()));
-  return { writes: recordWords(store, place, readRecorded(store, name), { doc: replay.doc, words, others: [] }) };
+  const blocks = findBlocks(replay, [...tabs, ...lateSenders(replay, isNew)], Date.now());
+  const found = { doc: replay.doc, words: [...blocks, ...words], others: [] };
+  return { writes: recordWords(store, place, readRecorded(store, name), found) };
+}
+
+/** Most late senders have deleted nothing that this peer has deleted meanwhile, and need no replay of the whole log. */
+export function hasDeletedToo(store: Store, place: NamedIncarnation, sender: Sender): boolean {
+  return sharesDeletion(sender, readLatestUpdates(store, place));
 }

@@ -226,3 +226,16 @@ describe("two tabs of Yarrow's client", () => {
     if (hanging === "both") expect(words).toEqual(["15", "20"]);
   });
 });
+
+it("[CNF1101] a block that both sides delete while a line hangs is listed if one has moved it", LONG, async () => {
+  const { wire, open, conflicts } = await start(CLIENTS["Yarrow's client"]);
+  const remove = (doc) => blocks(doc).delete(0, 1);
+  const edits = { twice: [move, move], removed: [remove, move], moved: [move, remove], once: [remark, move] };
+  const pages = await Promise.all(Object.keys(edits).map(open));
+  wire.hang();
+  for (const { name, ann, bob } of pages) for (const [side, doc] of [ann, bob].entries()) edits[name][side](doc);
+  await sleep(HANG_MS);
+  wire.release();
+  const copy = "Give 10 mg daily.";
+  await expect.poll(conflicts).toEqual({ twice: [copy, copy], removed: [""], moved: [""], once: [] });
+});
