@@ -105,7 +105,7 @@ describe("a write that meets concurrent edits", () => {
       ["Ada | ", "Kim | ", "Zoe | "],
       ["Ada | ", "Kim | ", "Zoe | 500"],
     ],
-    ["a replaced row", ["Zoe | €"], ["Zoe | €5"], ["Bob | €"], ["Bob | €", " | 5"]],
+    ["a replaced row", ["Zoe | §"], ["Zoe | §5"], ["Bob | §"], ["Bob | §", " | 5"]],
   ])("[EDT1] keeps a cell in its row after %s", (_, ...states) => {
     const [old, edited, wanted, expected] = states.map((rows) => table("Name | Paid", ...rows));
     expect(read(race(old, edited, wanted))).toBe(read(written(expected, { schema })));
