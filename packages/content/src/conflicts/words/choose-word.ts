@@ -67,6 +67,7 @@ export function chooseWord(conflict: WordChoice, options: WriterOptions, withFor
   const { removed, runs } = edit;
   const removedIds = removed.map((offset) => line.idAt(offset));
   const isMixed = withFormats && new Set(runs.map(({ formats }) => canonicalJson(formats))).size > 1;
+  const link = conflict.side.link === undefined ? {} : { link: conflict.side.link };
   return recordUpdate(line.type.doc!, (transaction) => {
     const writer = new Writer(transaction, options);
     const position = positionOf(conflict, edit, writer);
@@ -74,7 +75,7 @@ export function chooseWord(conflict: WordChoice, options: WriterOptions, withFor
     const contents = isMixed ? joinRuns(runs) : [{ text: runs.map(({ text }) => text).join(""), formats }];
     const trees = contents
       .filter(({ text }) => text !== "")
-      .map(({ text, formats: own }) => leaf([unusedClient(text), 0], { text, formats: own }));
+      .map(({ text, formats: own }) => leaf([unusedClient(text), 0], { text, formats: { ...own, ...link } }));
     writer.write(position, trees);
     for (const id of removedIds) writer.isolate(id).delete(transaction);
   });

@@ -7,6 +7,7 @@ import { findItem, offsetId } from "../../model/items.ts";
 import { offsetsBetween } from "../../model/sequences.ts";
 import { idsOf, shortHashOf } from "../model/finding.ts";
 import type { Finding } from "../model/finding.ts";
+import { valueText } from "../model/render.ts";
 import { placeOf, settledCharacters } from "../model/rivals.ts";
 import type { ShownRival } from "../model/rivals.ts";
 import { editOf } from "./choose-word.ts";
@@ -90,7 +91,8 @@ export function showWord(conflict: WordConflict, isWhole: boolean): ShownWord {
   const whole = text !== null && fits ? lineWith(conflict) : text;
   const value = conflict.doubts.length === 0 ? whole : null;
   const where = placeOf(line.type);
-  const shown = { ...where, value, text: value ?? text ?? "", word };
+  const target = side.link === undefined ? undefined : valueText((side.link as { href?: unknown }).href ?? side.link);
+  const shown = { ...where, value, text: target ?? value ?? text ?? "", word };
   if (!fits) return shown;
   const current = line.text;
   const isRich = line.type instanceof Y.XmlText || line.type instanceof Y.XmlElement;
@@ -121,6 +123,7 @@ function conflictsOf({ findings, sides }: Sides, place: WordPlace): WordConflict
   return [...Map.groupBy(sides, (side) => keyOf(sideIds(side)))].map(([key, copies]) => {
     const side = copies.find(({ isPartial }) => !isPartial) ?? copies[0]!;
     const kept = sideIds(side);
+    const users = [...new Set(copies.flatMap((copy) => copy.users))];
     return {
       id: `c${shortHashOf(`${name} ${key}`)}`,
       group,
@@ -128,8 +131,11 @@ function conflictsOf({ findings, sides }: Sides, place: WordPlace): WordConflict
       place,
       side,
       authored: idSetOf(side.isDeletion ? [] : side.edits.map((id) => ({ id: Y.createID(...id), length: 1 }))),
-      users: [...new Set(copies.flatMap(({ users }) => users))],
-      quotes: [...new Set(side.runs.filter(isDeleted).map(({ user }) => user))],
+      users,
+      quotes:
+        side.link === undefined
+          ? [...new Set(side.runs.filter(isDeleted).map(({ user }) => user))]
+          : [users[0] ?? null],
       doubts: doubts.filter(({ id }) => !Y.isDeleted(kept, Y.createID(...id))),
       ids,
       atMs,

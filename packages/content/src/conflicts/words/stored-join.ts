@@ -48,6 +48,8 @@ export interface StoredSide {
   readonly edits: readonly Id[];
   readonly isDeletion: boolean;
   readonly users: readonly string[];
+  /** Set if the sides differ only in the target of a link. It is the value of that format, which the merge has hidden. */
+  readonly link?: unknown;
 }
 
 export interface SideRun {

@@ -68,6 +68,24 @@ it("[CNF383] [CNF387] both sites list each side with its author, and a restore c
   for (const peer of peers) expect([await contentOf(peer), await sidesAt(peer)]).toEqual(["Give 20 mg.", []]);
 });
 
+it("[CNF1103] the hidden one of two new targets of a link is listed, and can be restored", async () => {
+  const peers = await startLine(2);
+  const targets = { ann: "https://a.example/", bob: "https://b.example/" };
+  for (const name of ["a", "quiet"]) await peers[0].write(name, "See [the plan](https://old.example/) now.", MARKDOWN);
+  await settle(...peers);
+  await cut(peers);
+  for (const [at, [principal, href]] of Object.entries(targets).entries())
+    await edit(peers[at], (doc) => paragraphIn(doc).format(4, 8, { link: { href } }), { principal });
+  await edit(peers[0], (doc) => paragraphIn(doc).format(4, 8, { link: { href: targets.ann } }), { name: "quiet" });
+  await edit(peers[1], (doc) => paragraphIn(doc).format(4, 8, { bold: {} }), { name: "quiet" });
+  await heal(peers);
+  const [{ id, by, text, word }, ...others] = await peers[0].conflicts();
+  expect([text, word.text, word.quotes, others]).toEqual([targets[by], "the plan", [by], []]);
+  expect(await contentOf(peers[0])).not.toContain(text);
+  await peers[0].restoreConflict("a", id);
+  expect(await contentOf(peers[0])).toBe(`See [the plan](${text}) now.`);
+});
+
 it("[CNF383] two sites that choose different sides get a conflict again", async () => {
   const peers = await joinDose();
   const listed = await peers[0].conflicts({ name: "a" });
