@@ -74,7 +74,7 @@ export function assemble(findings: readonly Finding[], resolved: IdSet): HiddenC
   const isOpen = ({ id }: Pick<Piece, "id">): boolean => !Y.isDeleted(resolved, Y.createID(...id));
   const conflicts: HiddenContent[] = [];
   for (const [client, own] of Map.groupBy(
-    findings.filter(({ rivals }) => rivals === undefined),
+    findings.filter(({ rivals, join, block }) => (rivals ?? join ?? block) === undefined),
     ({ pieces }) => pieces[0]?.id[0] ?? 0,
   )) {
     for (const [placeId, group] of link(atomsOf(own, resolved.clients.get(client) ?? []))) {

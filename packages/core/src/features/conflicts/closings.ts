@@ -1,16 +1,18 @@
 /**
- * Dismisses one of many conflicts without reading the others. A listing notes for each conflict which ids and ledger
- * entries it consists of, and the index keeps that. Both functions run in the worker thread.
+ * Dismisses one of many conflicts, or restores a word, without reading the others. A listing notes for each conflict which ids and ledger
+ * entries it consists of, and the index keeps that. The functions run in the worker thread.
  */
-import { decodeIdSet, deletionOf, difference, encodeIdSet } from "@yarrow/content/conflicts";
-import { idSetOf, idsOf, rangesOf } from "@yarrow/content/conflicts";
+import { decodeFinding, decodeIdSet, deletionOf, difference, encodeIdSet } from "@yarrow/content/conflicts";
+import { idSetOf, idsOf, openWords, rangesOf } from "@yarrow/content/conflicts";
+import type { WordConflict } from "@yarrow/content/conflicts";
 import type { Incarnation } from "@yarrow/protocol";
 import type { Store } from "@yarrow/replica";
-import { findingItemsOf } from "../../companions/conflict-ledger.ts";
+import * as Y from "yjs";
+import { findingItemsOf, readLedgers } from "../../companions/conflict-ledger.ts";
 import { incarnationOf } from "../../documents/reader.ts";
 import type { StateWrite } from "../../documents/writer.ts";
 import { CLOSINGS_MIN } from "./limits.ts";
-import { markResolved } from "./open-conflicts.ts";
+import { markResolved, presentOf, resolvedIn } from "./open-conflicts.ts";
 import type { OpenConflict, Recorded } from "./open-conflicts.ts";
 
 /** Sets of ids are encoded. The sides of one word have equal `ids`. */
@@ -32,9 +34,9 @@ export function closingsOf(
   const groups = [
     ...Map.groupBy(
       open.filter(({ rival }) => rival === undefined),
-      ({ ids }) => encodeIdSet(ids),
+      ({ ids }) => ids,
     ),
-  ].map(([ids, conflicts]) => ({ conflicts, closing: { incarnation, ids, entries: [] } as Closing }));
+  ].map(([ids, conflicts]) => ({ conflicts, closing: { incarnation, ids: encodeIdSet(ids), entries: [] } as Closing }));
   const ranges = Map.groupBy(
     groups.flatMap((group) =>
       rangesOf(group.conflicts[0]!.ids).map(({ id, length }) => ({
@@ -64,6 +66,19 @@ export function closingsOf(
       });
     }
   return new Map(groups.flatMap(({ conflicts, closing }) => conflicts.map(({ id }) => [id, closing] as const)));
+}
+
+/** Undefined unless the conflict is a word that is still open. */
+export function readWord(store: Store, name: string, id: string, { entries }: Closing): WordConflict | undefined {
+  const ledgers = readLedgers(store, name);
+  const findings = ledgers.flatMap((ledger) => {
+    const wanted = entries.filter((entry) => entry.name === ledger.row.name).map((entry) => decodeIdSet(entry.id));
+    return findingItemsOf(ledger).flatMap((item, at) =>
+      wanted.some((ids) => Y.isDeleted(ids, item.id)) ? decodeFinding(ledger.findings[at]!) : [],
+    );
+  });
+  const doc = presentOf(store, name)();
+  return doc && openWords(doc, findings, resolvedIn(ledgers)).find((word) => word.id === id);
 }
 
 /** Undefined if the document has been deleted, renamed or created since the listing. */

@@ -106,6 +106,8 @@ export class ConflictIndex implements Handler {
 
   /** Call it when the writes of a closing are committed. */
   endClosing(name: string, { ids }: Closing): void {
+    // The edit of a restore has not outdated the other closings.
+    if (!this.#dismissedAtMs.has(name)) this.#dismissedAtMs.set(name, performance.now());
     const closings = this.#closings.get(name);
     const closed = new Set(this.of(name).filter(({ id }) => closings?.get(id)?.ids === ids));
     for (const { id } of closed) closings!.delete(id);

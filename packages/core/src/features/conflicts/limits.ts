@@ -71,7 +71,7 @@ export const SENT_DELETIONS_MAX = 64;
 /** Documents whose conflicts are dismissed at a time, so that they share their commits. */
 export const DISMISSALS_AT_ONCE = 64;
 
-/** From this many conflicts of a document on, one is dismissed without reading the others. That takes memory for each. */
+/** From this many conflicts of a document on, one is dismissed, or a word restored, without reading the others. That takes memory for each. */
 export const CLOSINGS_MIN = 32;
 
 /** The JSON of the `changes` in one document's conflicts. Further conflicts get theirs when these are resolved. */

@@ -75,8 +75,12 @@ export function readRecorded(store: Store, name: string): Recorded {
   return {
     ledgers,
     findings: ledgers.flatMap(({ decoded }) => decoded),
-    resolved: idSetOf(ledgers.flatMap(({ resolved }) => resolved.flatMap((entry) => rangesOf(decodeResolved(entry))))),
+    resolved: resolvedIn(ledgers),
   };
+}
+
+export function resolvedIn(ledgers: readonly Ledger[]): IdSet {
+  return idSetOf(ledgers.flatMap(({ resolved }) => resolved.flatMap((entry) => rangesOf(decodeResolved(entry)))));
 }
 
 /**

@@ -55,6 +55,27 @@ it("[CNF391] dismissing some of many conflicts reads none of the others, and dis
   expect(readLedgers(lookUp(peer).replicas()[0].running.store, "a")[0].findings).toHaveLength(35);
 });
 
+it("[CNF391] restoring some of many words reads none of the others", async () => {
+  const peer = await startPeer();
+  await peer.write("a", "The price is 10 now.\n".repeat(40), { format: "text", root: "text" });
+  for (const [side, { doc }] of [await offlineUser(peer), await offlineUser(peer)].entries()) {
+    const text = doc.getText("text");
+    for (const { index } of text.toString().matchAll(/10/g))
+      text.applyDelta([{ retain: index }, { delete: 1 }, { insert: `${2 + side}` }]);
+    await peer.importUpdate("a", Y.encodeStateAsUpdate(doc), { principal: `user${side}` });
+  }
+  await settle(peer);
+  const chosen = (await peer.conflicts({ name: "a" })).filter(({ by }) => by === "user1").slice(0, 3);
+  schedulerOf(peer).hold("conflicts");
+  const run = vi.spyOn(WorkerPool.prototype, "run");
+  for (const { id } of chosen) await peer.restoreConflict("a", id);
+  expect(run.mock.calls.filter(([job]) => job.task === "list")).toEqual([]);
+  expect(peer.status().conflicts).toBe(74);
+  await expect(peer.restoreConflict("a", chosen[0].id)).rejects.toMatchObject({ code: "YARROW_CONFLICT_NOT_FOUND" });
+  expect(await peer.conflicts({ name: "a" })).toHaveLength(74);
+  expect((await peer.read("a", { format: "text" })).content.match(/ 30 /g)).toHaveLength(3);
+});
+
 describe("a repeated listing", () => {
   it("[CNF31] runs no task, is the caller's own, and follows each caller's rights", async () => {
     const peer = await startWithConflict();
