@@ -91,7 +91,7 @@ export function perform(doc, states) {
 class User {
   states = [];
   #blocks;
-  #random;
+  readonly #random;
 
   constructor(blocks, random) {
     this.#blocks = blocks;

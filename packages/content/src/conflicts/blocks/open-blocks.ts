@@ -7,6 +7,7 @@ import { findItem, typeIn } from "../../model/items.ts";
 import { idsOf, shortHashOf } from "../model/finding.ts";
 import type { Finding } from "../model/finding.ts";
 import { placeOf } from "../model/rivals.ts";
+import { beside } from "../words/open-words.ts";
 import type { ShownWord } from "../words/open-words.ts";
 import { BlockText, contentOf, likenessOf } from "./block-text.ts";
 import { planChoice } from "./choose-block.ts";
@@ -65,8 +66,8 @@ export function showBlock(conflict: BlockConflict): ShownWord {
       .trim();
   const current = textOf(lines.map(({ text }) => text));
   const value = textOf([...(kept.length > 0 ? merged : remains).values()]);
-  const from = { item: { ...lines[0]!.text.units[0]!.id }, assoc: 0 };
-  const to = { item: { ...lines.at(-1)!.text.units.at(-1)!.id }, assoc: -1 };
+  const from = beside(lines[0]!.text.units[0]!.id, 0);
+  const to = beside(lines.at(-1)!.text.units.at(-1)!.id, -1);
   const word = { group, text: kept.length > 0 ? current : "", current, from, to, quotes: [] };
   const isShort = current.length <= CONFLICT_VALUE_CHARACTERS_MAX;
   return { ...placeOf(lines[0]!.type), value, text: value, word, ...(isShort && { current }) };

@@ -1,5 +1,6 @@
 /** The stored form of a block that both sides have deleted. It is replicated: add fields, and never change the meaning of one. */
-import type { Id } from "../model/finding.ts";
+
+type Id = readonly [client: number, clock: number];
 
 export interface StoredBlock {
   /** The outermost element that both have deleted. */

@@ -160,9 +160,12 @@ function lineWith(conflict: WordConflict): string {
   return kept(0, at) + runs.map((run) => run.text).join("") + kept(at, text.length);
 }
 
+export function beside({ client, clock }: Y.ID, assoc: number): Position {
+  return { item: { client, clock }, assoc };
+}
+
 /** They stick to the word's first and last character. Those of a word that has vanished stick to a neighbour. */
 function rangeOf({ line, start, end }: WordPlace, join: StoredJoin): { from: Position; to: Position } {
-  const beside = ({ client, clock }: Y.ID, assoc: number): Position => ({ item: { client, clock }, assoc });
   if (start < end) return { from: beside(line.idAt(start), 0), to: beside(line.idAt(end - 1), -1) };
   const from =
     start > 0

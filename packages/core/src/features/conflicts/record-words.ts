@@ -72,7 +72,7 @@ export function prepareWordAuthors(store: SqliteStore, name: string, schema: str
     const settlesDoubt = join.doubts.some((doubt) => doubts.has(doubt) && !fuller.doubts.includes(doubt));
     return addsUser || settlesDoubt ? joinFinding(fuller, atMs) : [];
   });
-  const peer = store.readPeerId()!;
+  const peer = store.readPeerId();
   const blocks = [
     ...Map.groupBy(
       known.findings.filter(({ block }) => block),
