@@ -16,7 +16,7 @@ type Listener = (...values: unknown[]) => void;
 const EMITTERS: Record<string, NodeJS.EventEmitter> = { process, stdout: process.stdout, stderr: process.stderr };
 
 /** Libraries define globals such as `__ $YJS$ __` when they are first imported, which happens once per process. */
-const LIBRARY_GLOBAL = /^(_|awslambda$)/;
+const LIBRARY_GLOBAL = /^(_|\$ark$|awslambda$)/;
 
 /** Node pipes the output of each worker thread to these streams, and removes the listeners when the thread has exited. */
 const PIPE_LISTENER = /^on(close|error|finish|unpipe)$/;

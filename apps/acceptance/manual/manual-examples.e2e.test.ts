@@ -127,6 +127,44 @@ test("[BLK20] the types of a record catch a wrong field or value in where, sort 
   expect(await typeCheck([{ where: "fields", language: "ts", code }], true)).toEqual([]);
 });
 
+test("[BLK20] a schema or a record's type checks patches, where and sort, without a cast", async () => {
+  const wrong = (lines) => lines.map((line) => `// @ts-expect-error\n${line};`).join("\n");
+  const code = `import * as z from "zod";
+    import { collection, record } from "@yarrow/core/client/collection";
+    import type { Collection } from "@yarrow/core/client/collection";
+    import { useCollection, useRecord } from "@yarrow/core/client/react";
+    const Stored = z.object({ customer: z.string(), status: z.enum(["open", "paid"]).default("open"), tags: z.array(z.string()) });
+    const schema = Stored.transform(({ customer, ...others }) => ({ ...others, buyer: customer }));
+    type Order = z.output<typeof Stored>;
+    declare const text: string;
+    const orders = collection(client, "orders/", { schema, where: { status: "open", customer: text }, sort: "-customer" });
+    const hook = useCollection(client, "orders/", { schema, where: { tags: { $all: [text] } } });
+    const [one, hooked] = [record(client, "orders/1", { schema }), useRecord(client, "orders/1", { schema })];
+    for (const { name, value, stored } of [...orders.state.records, ...hook.records])
+      await orders.patch(name, { customer: value.buyer, status: value.status, tags: [...stored.tags, text] });
+    for (const { issues } of [...orders.state.invalid, ...hook.invalid]) issues[0]?.message.trim();
+    if (hooked.value) await hooked.patch({ tags: [...hooked.stored.tags, hooked.value.buyer] });
+    const inferred: Collection<Order> = collection(client, "orders/", { sort: "customer" });
+    collection(client, "orders/", { where: { [text]: text }, sort: text });
+    collection<any>(client, "orders/", { where: { any: 1 }, sort: text });
+    peer.records<object>({ where: { any: 1 }, sort: text });
+    peer.records<Order>({ where: { customer: { $gte: text } }, sort: "status" });
+    ${wrong([
+      'orders.patch("a", { buyer: "Ann" })',
+      'hook.patch("a", { status: "opne" })',
+      'one.patch({ custmer: "Ann" })',
+      "orders.state.records[0]?.value.customer",
+      'collection(client, "orders/", { schema, sort: "buyer" })',
+      'useCollection(client, "orders/", { schema, where: { staus: "open" } })',
+      'collection<Order>(client, "orders/", { schema })',
+      'collection<Order>(client, "orders/", { where: { status: "opne" } })',
+      'useCollection<Order>(client, "orders/", { sort: "custmer" })',
+      'peer.records<Order>({ where: { staus: "open" } })',
+      'peer.records<Order>({ sort: "custmer" })',
+    ])}`;
+  expect(await typeCheck([{ where: "schemas", language: "ts", code }], true)).toEqual([]);
+});
+
 test("calls, wrappers and mocks of writeRecords that were written for 0.6.0 compile", async () => {
   const code = `import type { DeletedRecord, JsonRecord, Peer, RecordDeletion, WrittenRecord } from "@yarrow/core";
     type Write = Peer["writeRecords"];

@@ -62,6 +62,7 @@ test("the tutorial's till lists open orders, shows a refusal, and sells during a
   await expectPrice("Coffee", "4");
   await soon(() => second.page.innerText("#status")).toBe("Saved (connected)");
   await soon(() => second.page.innerText("ul")).toContain("Cake: 18 ");
+  await soon(() => till.innerText("#warning")).toContain("Cut off since");
 
   await shell.run(`export BROWSER=true\n${reconnect.code}`);
   const { page: office } = await open(/http\S+\/console\/#\S+/);

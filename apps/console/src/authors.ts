@@ -14,20 +14,29 @@ export interface Authored {
 /** Author records arrive after their edits and change no fingerprint, so they are polled. */
 export const AUTHORS_REFRESH_MS = 10_000;
 
+export interface Authors {
+  readonly parts: readonly Authored[];
+  /** Some authors are unknown, and the peer does not record any. */
+  readonly isOff: boolean;
+}
+
+export const NO_AUTHORS: Authors = { parts: [], isOff: false };
+
 /** Empty if the peer cannot tell, as for a document that has just been deleted. */
-export async function readAuthors(name: string, root: string, signal: AbortSignal): Promise<Authored[]> {
+export async function readAuthors(name: string, root: string, signal: AbortSignal): Promise<Authors> {
   try {
     const request = { query: { name, root }, signal };
-    const { runs, fields = [] } = await ask<{ runs: Authored[]; fields?: Authored[] }>("authors/", request);
-    return [...runs, ...fields];
+    const answer = await ask<{ recording: boolean; runs: Authored[]; fields?: Authored[] }>("authors/", request);
+    const parts = [...answer.runs, ...(answer.fields ?? [])];
+    return { parts, isOff: !answer.recording && parts.some(({ by }) => by === null) };
   } catch (error) {
-    if (error instanceof ApiError) return [];
+    if (error instanceof ApiError) return NO_AUTHORS;
     throw error;
   }
 }
 
 /** Undefined if the record has changed since `content`, whose values may then have other authors. */
-export async function readRecordAuthors(content: Content, signal: AbortSignal): Promise<Authored[] | undefined> {
+export async function readRecordAuthors(content: Content, signal: AbortSignal): Promise<Authors | undefined> {
   const authors = await readAuthors(content.name, "data", signal);
   const now = await readListed(content.name, signal);
   return now?.state === "alive" && now.fingerprint === content.fingerprint ? authors : undefined;

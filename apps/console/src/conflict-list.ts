@@ -64,11 +64,11 @@ export class ConflictList {
 
   async #readOthers(conflicts: readonly Conflict[], signal: AbortSignal): Promise<void> {
     const others = new Map<string, string>();
-    let last: (Pick<Conflict, "name" | "root"> & { readonly authors: Authored[] }) | undefined;
+    let last: (Pick<Conflict, "name" | "root"> & { readonly authors: readonly Authored[] }) | undefined;
     for (const conflict of conflicts) {
       const { name, root, path } = conflict;
       if (last?.name !== name || last.root !== root)
-        last = { name, root, authors: await readAuthors(name, root!, signal) };
+        last = { name, root, authors: (await readAuthors(name, root!, signal)).parts };
       others.set(keyOf(conflict), namesOf(partsAt(last.authors, path!)));
     }
     this.#others = others;

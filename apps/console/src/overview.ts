@@ -173,7 +173,7 @@ function archiveBadge({ failure, isComplete, waitingRows }: Archive): HTMLElemen
 }
 
 function drawPeer(status: Status): HTMLElement {
-  const { peerId, name, version, role, url, clusterId, store, copies, backup, signInKeys } = status;
+  const { peerId, name, version, appVersion, role, url, clusterId, store, copies, backup, signInKeys } = status;
   const replicas = copies.state === "off" ? "" : `, and on ${count(copies.wanted, "other peer")}`;
   const lastBackup = backup.last === null ? "None since startup" : formatTime(backup.last.takenMs);
   return card(
@@ -181,6 +181,7 @@ function drawPeer(status: Status): HTMLElement {
     badge("neutral", `${role}, version ${version}`),
     facts([
       ["Name", printable(name)],
+      ["App version", appVersion === null ? "Not set" : printable(appVersion)],
       ["Peer id", element("code", {}, peerId)],
       ["Cluster", clusterId === null ? "Not joined yet" : element("code", {}, clusterId)],
       ["Address", url === null ? "Not listening" : element("code", {}, url)],

@@ -127,9 +127,11 @@ function drawMeasures(view: LinkView): Child[] {
   ];
 }
 
-function drawHealth({ state, problems, freePercent, repairs, quarantined }: Health, isDown: boolean): Child {
+function drawHealth(health: Health, isDown: boolean): Child {
+  const { state, problems, freePercent, repairs, quarantined, appVersion } = health;
   const words = [...(state === "ready" ? [] : [state]), ...problems];
   const figures = [
+    ...(appVersion ? [`app\u00a0${appVersion}`] : []),
     ...(freePercent === null ? [] : [`${freePercent}\u00a0% free`]),
     ...(repairs > 0 ? [count(repairs, "repair")] : []),
     ...(quarantined > 0 ? [`${formatNumber(quarantined)} quarantined`] : []),

@@ -96,7 +96,7 @@ function urgency({ state, health }: PeerRow): number {
 
 function textOf({ peerId, name, state, awayMs, health, through, view }: PeerRow): string {
   const link = view === undefined ? [] : [view.link.url, view.version, view.link.role];
-  const reported = health === null ? [] : [health.state, ...health.problems];
+  const reported = health === null ? [] : [health.state, ...health.problems, health.appVersion];
   const words = [peerId, name, LINK_STATES[state].label, awayMs && "away", through, ...link, ...reported];
   return words.join(" ").toLowerCase();
 }

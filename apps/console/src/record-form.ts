@@ -8,7 +8,8 @@
  */
 import { byId } from "@yarrow/ui/element";
 import { ApiError, change, describeError, LatestTask, readAuthor, session } from "./api.ts";
-import { AUTHORS_REFRESH_MS, readRecordAuthors } from "./authors.ts";
+import { AUTHORS_REFRESH_MS, NO_AUTHORS, readRecordAuthors } from "./authors.ts";
+import type { Authors } from "./authors.ts";
 import { readOnlyHint, toast } from "./dialog.ts";
 import { fieldsOf, readContent, unlessChanged } from "./document-content.ts";
 import type { Content } from "./document-content.ts";
@@ -24,7 +25,7 @@ const ATTEMPTS_MAX = 5;
 export class RecordForm {
   readonly #fields = byId("record-fields");
   readonly #asJson = inputById("record-json");
-  readonly #authors = new LatestTask(() => showAuthors(this.#fields, []));
+  readonly #authors = new LatestTask(() => this.#showAuthors(NO_AUTHORS));
   #authorsDueMs = 0;
   #latest: { readonly content: Content; readonly isCurrent: boolean } | undefined;
   /** `start` is the value that the controls began with, which includes the edits before a switch to or from JSON. */
@@ -80,7 +81,7 @@ export class RecordForm {
     if (this.#latest?.isCurrent !== true || differences(fieldsOf(shown.content), shown.start).length > 0) return;
     this.#authors.start(async (signal) => {
       const authors = await readRecordAuthors(shown.content, signal);
-      if (authors !== undefined && shown === this.#shown) showAuthors(this.#fields, authors);
+      if (authors !== undefined && shown === this.#shown) this.#showAuthors(authors);
     });
   }
 
@@ -115,6 +116,11 @@ export class RecordForm {
     this.#authors.cancel();
     this.#authorsDueMs = 0;
     this.refresh();
+  }
+
+  #showAuthors({ parts, isOff }: Authors): void {
+    showAuthors(this.#fields, parts);
+    byId("record-authors-off").hidden = !isOff;
   }
 
   #showState(failure = ""): void {

@@ -7,14 +7,20 @@ import { useCollection, useFileUrl, useOutbox } from "@yarrow/client/react";
 import { useEffect, useState, useSyncExternalStore } from "react";
 import type { ReactNode } from "react";
 import { createRoot } from "react-dom/client";
+import * as z from "zod";
 
-/** Checks and photos are objects with a key each, so that the entries of two inspectors merge. */
-interface Equipment {
-  title?: string;
-  note?: string;
-  checks?: Record<string, string>;
-  photos?: Record<string, { by: string }>;
-}
+/**
+ * Checks and photos are objects with a key each, so that the entries of two inspectors merge. It checks only the shape. That
+ * a title must not be blank is the peers' rule.
+ */
+const schema = z.object({
+  title: z.string().default(""),
+  note: z.string().default(""),
+  checks: z.record(z.string(), z.string()).default({}),
+  photos: z.record(z.string(), z.object({ by: z.string() })).default({}),
+});
+
+type Equipment = z.input<typeof schema>;
 
 interface Change {
   path: string[] | null;
@@ -77,7 +83,7 @@ function onHashChange(changed: () => void): () => void {
 }
 
 function App(): ReactNode {
-  const { records, connection, error, storage } = useCollection<Equipment>(client, PREFIX);
+  const { records, connection, cutOffSince, error, storage } = useCollection(client, PREFIX, { schema });
   const { saved } = useOutbox(client);
   const photos = useSyncExternalStore(queue.subscribe, queue.getState);
   const tag = useSyncExternalStore(onHashChange, () => decodeURIComponent(location.hash.slice(1)));
@@ -99,6 +105,7 @@ function App(): ReactNode {
           <h1>{tag ? "‹ All equipment" : `${link.site || "Inspection"}: ${user}`}</h1>
           <small role="status">
             {isOnline ? "Online" : "Offline"}, {saved ? savedAt : waiting}
+            {cutOffSince && `, cut off since ${new Date(cutOffSince).toLocaleString()}`}
           </small>
         </a>
         {link.site && isOnline && (
@@ -146,7 +153,7 @@ function Refused(): ReactNode {
 }
 
 function List(): ReactNode {
-  const { records, loaded } = useCollection<Equipment>(client, PREFIX);
+  const { records, invalid, loaded } = useCollection(client, PREFIX, { schema });
   const [search, setSearch] = useState("");
   const wanted = search.trim().toLowerCase();
   const found = records.filter(({ name, value }) => `${tagOf(name)} ${value.title}`.toLowerCase().includes(wanted));
@@ -154,13 +161,16 @@ function List(): ReactNode {
     <>
       <input type="search" placeholder="Find a tag or title" onChange={({ target }) => setSearch(target.value)} />
       <small>{loaded ? `Showing ${Math.min(found.length, ROWS_MAX)} of ${found.length}` : "Loading…"}</small>
+      {invalid.length > 0 && (
+        <p role="alert">This version cannot show {invalid.map(({ name }) => tagOf(name)).join(", ")}.</p>
+      )}
       {loaded && wanted && !found.length && (
         <a className="button" href={linkTo(PREFIX + search.trim())}>
           Add {search}
         </a>
       )}
       {found.slice(0, ROWS_MAX).map(({ name, value, conflicts }) => {
-        const results = Object.values(value.checks ?? {});
+        const results = Object.values(value.checks);
         return (
           <a key={name} className="row" href={linkTo(name)}>
             <span>
@@ -176,7 +186,7 @@ function List(): ReactNode {
 }
 
 function Form({ name }: { name: string }): ReactNode {
-  const { records, loaded, connection, patch, delete: remove } = useCollection<Equipment>(client, PREFIX);
+  const { records, invalid, loaded, connection, patch, delete: remove } = useCollection(client, PREFIX, { schema });
   const value = records.find((record) => record.name === name)?.value;
   const change = (fields: MergePatch<Equipment>): void => void patch(name, fields).catch(report);
   const addPhoto = async (input: HTMLInputElement): Promise<void> => {
@@ -193,6 +203,8 @@ function Form({ name }: { name: string }): ReactNode {
   const discard = async (): Promise<void> => {
     if (confirm(`Delete ${tagOf(name)}?`)) await remove(name).then(() => location.replace("#"));
   };
+  if (invalid.some((record) => record.name === name))
+    return <p role="alert">This version cannot show {tagOf(name)}.</p>;
   if (!loaded && !value) return "Loading…";
   return (
     <>
@@ -206,7 +218,7 @@ function Form({ name }: { name: string }): ReactNode {
             <button
               key={result}
               className={result}
-              aria-pressed={value?.checks?.[check] === result}
+              aria-pressed={value?.checks[check] === result}
               onClick={() => change({ checks: { [check]: result } })}
             >
               {result === "ok" ? "OK" : "Failed"}

@@ -10,7 +10,7 @@ const PAGES: Readonly<Record<string, string>> = {
   "partial replication": "guides/collections",
   "filtered replication": "guides/collections",
   "schema validation": "guides/validation",
-  "schema migration": "guides/model-your-data",
+  "schema migration": "guides/change-your-data-model",
   audit: "guides/monitoring",
   "encryption at rest": "guides/data-folder",
   "bulk update": "guides/records",

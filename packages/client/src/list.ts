@@ -24,12 +24,13 @@ interface Page {
   readonly next: string | null;
 }
 
-/** A line of the change feed. The last line has only a cursor. */
+/** A line of the change feed. The last line has no change. */
 interface Line {
   readonly cursor: string;
   readonly kind?: "update" | "delete";
   readonly name: string;
   readonly at: string;
+  readonly cutOffSince?: number;
 }
 
 export class LiveList extends Store<ListState> implements DocumentList {
@@ -94,7 +95,7 @@ export class LiveList extends Store<ListState> implements DocumentList {
     this.#poller.close();
     clearTimeout(this.#timer);
     this.emit("closed");
-    this.set({ connection: "closed" });
+    this.set({ connection: "closed", cutOffSince: undefined });
   }
 
   #start(): void {
@@ -105,7 +106,7 @@ export class LiveList extends Store<ListState> implements DocumentList {
       const { delayMs, ...state } =
         error.status === CURSOR_LOST ? { delayMs: PAUSE_MS } : this.#requester.failed(error);
       this.#timer = setTimeout(() => this.#start(), delayMs);
-      this.set(state);
+      this.set({ ...state, cutOffSince: undefined });
     });
   }
 
@@ -129,7 +130,9 @@ export class LiveList extends Store<ListState> implements DocumentList {
         else if (kind) documents.set(name, { name, changedAt: at });
       }
 
-      if (isFirst || lines.length > 1) this.#publish({ connection: "connected", error: undefined });
+      const { cutOffSince } = lines.at(-1)!;
+      if (isFirst || lines.length > 1) this.#publish({ connection: "connected", error: undefined, cutOffSince });
+      else this.set({ cutOffSince });
       await new Promise((resolve) => setTimeout(resolve, waitMs || lines.length > 1 ? PAUSE_MS : SHORT_POLL_MS_MAX));
       lines = await this.#poller.run(this.#requester.url, (mayHold) => {
         waitMs = mayHold ? POLL_MS : 0;

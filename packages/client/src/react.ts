@@ -8,16 +8,18 @@ import type { Awareness } from "y-protocols/awareness";
 import * as Y from "yjs";
 import type { Client, ClientDocument, ClientError, DocumentState } from "./base/api.ts";
 import { clientClosed, clientError } from "./base/store.ts";
-import type { Collection, CollectionOptions, CollectionState, LiveRecord, RecordState } from "./collection.ts";
+import type { CheckedRecordState, CheckedState, Collection, CollectionOptions, CollectionState } from "./collection.ts";
+import type { LiveRecord, RecordState, SchemaOption } from "./collection.ts";
 import { isJsonObject } from "./collection/json.ts";
 import type { JsonObject } from "./collection/json.ts";
 import { ROOT, jsonOf } from "./collection/values.ts";
 import type { LiveCollection } from "./collection/views/collection.ts";
 import { openList } from "./collection/views/open-list.ts";
-import { queryOf } from "./collection/views/options.ts";
+import { queryOf, recordQueryOf } from "./collection/views/options.ts";
 import type { Query } from "./collection/views/options.ts";
-import { recordQueryOf, recordSelector } from "./collection/views/record.ts";
-import { dropPreview, recordsInMemory } from "./collection/views/shown.ts";
+import { recordSelector } from "./collection/views/record.ts";
+import { dropPreview, noRecords, recordsInMemory } from "./collection/views/shown.ts";
+import type { Lists } from "./collection/views/shown.ts";
 import type { ConflictList, ConflictsState } from "./conflicts/api.ts";
 import { LiveConflicts, NO_CONFLICTS } from "./conflicts/live-conflicts.ts";
 import type { ClientInternals } from "./document/internals.ts";
@@ -64,6 +66,14 @@ export interface UseCollection<Value = Record<string, unknown>>
 export interface UseRecord<Value = Record<string, unknown>>
   extends RecordState<Value>, Pick<LiveRecord<Value>, "patch" | "delete" | "discard"> {}
 
+/** What `useCollection` gives with a `schema`. */
+export interface UseCheckedCollection<Stored, Value>
+  extends CheckedState<Stored, Value>, Pick<Collection<Stored>, "patch" | "delete" | "discard"> {}
+
+/** What `useRecord` gives with a `schema`. */
+export type UseCheckedRecord<Stored, Value> = CheckedRecordState<Stored, Value> &
+  Pick<LiveRecord<Stored>, "patch" | "delete" | "discard">;
+
 export interface UseConflicts extends ConflictsState, Pick<ConflictList, "restore" | "dismiss"> {}
 
 export interface UseOutbox extends OutboxState, Pick<Outbox, "discard"> {}
@@ -82,6 +92,8 @@ interface Source<Snapshot> {
   /** For server rendering and hydration, if that differs. */
   readonly readOnServer?: () => Snapshot;
 }
+
+type ListSource = Required<Source<UseCollection<unknown>>>;
 
 type SharedType = Parameters<typeof useJson>[0];
 
@@ -105,6 +117,9 @@ const NO_DOCUMENT: UseDocument<never> = {
   document: undefined,
   doc: undefined,
 };
+
+const schemaIds = new WeakMap<object, number>();
+let lastSchemaId = 0;
 
 const NO_OUTBOX: OutboxState = { loaded: false, saved: false, items: [], persisted: false };
 const NO_URL: UseFileUrl = { url: undefined, error: undefined };
@@ -148,6 +163,12 @@ export function usePresence<Value = Record<string, unknown>>(
   return useSyncExternalStore(subscribe, read, read) as UsePresence<Value>;
 }
 
+/** With a `schema`, `invalid` has the records that do not fit it. The hook keeps its first schema until its query changes. */
+export function useCollection<Stored, Value>(
+  client: Client | null | undefined,
+  prefix: string,
+  options: SchemaOption<Stored, Value> & CollectionOptions<NoInfer<Stored>>,
+): UseCheckedCollection<Stored, Value>;
 /**
  * Keeps a collection open while the component is mounted. Its functions keep their identity between renders, and the
  * options need not. With invalid options, it is `refused` and has the `error`.
@@ -155,26 +176,23 @@ export function usePresence<Value = Record<string, unknown>>(
 export function useCollection<Value = Record<string, unknown>>(
   client: Client | null | undefined,
   prefix: string,
-  options?: CollectionOptions,
-): UseCollection<Value> {
-  let query: Query | undefined;
-  let error: ClientError | undefined;
-  try {
-    query = queryOf(prefix, options);
-  } catch (failure) {
-    error = failure as ClientError;
-  }
-  const {
-    subscribe,
-    read,
-    readOnServer = read,
-  } = useMemo(
-    () => (query ? collectionSource(client, query) : refusedSource(error!)),
-    [client, query && keyOf(query), error?.message],
-  );
-  return useSyncExternalStore(subscribe, read, readOnServer) as UseCollection<Value>;
+  options?: CollectionOptions<NoInfer<Value>>,
+): UseCollection<Value>;
+export function useCollection(
+  client: Client | null | undefined,
+  prefix: string,
+  options?: unknown,
+): UseCollection<unknown> {
+  const { subscribe, read, readOnServer } = useList(client, () => queryOf(prefix, options));
+  return useSyncExternalStore(subscribe, read, readOnServer);
 }
 
+/** With a `schema`, a record that does not fit it has `issues`. The hook keeps its first schema until `name` changes. */
+export function useRecord<Stored, Value>(
+  client: Client | null | undefined,
+  name: string,
+  options: SchemaOption<Stored, Value>,
+): UseCheckedRecord<Stored, Value>;
 /**
  * Keeps one record open while the component is mounted. Its functions keep their identity between renders. With an invalid
  * name, it is `refused` and has the `error`.
@@ -182,9 +200,11 @@ export function useCollection<Value = Record<string, unknown>>(
 export function useRecord<Value = Record<string, unknown>>(
   client: Client | null | undefined,
   name: string,
-): UseRecord<Value> {
-  const { subscribe, read, readOnServer } = useMemo(() => recordSource(client, name), [client, name]);
-  return useSyncExternalStore(subscribe, read, readOnServer) as UseRecord<Value>;
+): UseRecord<Value>;
+export function useRecord(client: Client | null | undefined, name: string, options?: unknown): UseRecord<unknown> {
+  const list = useList(client, () => recordQueryOf(name, options));
+  const { subscribe, read, readOnServer } = useMemo(() => recordSource(list, name), [list, name]);
+  return useSyncExternalStore(subscribe, read, readOnServer);
 }
 
 /** Follows the conflicts of a document or record while the component is mounted. Its functions keep their identity. */
@@ -203,6 +223,21 @@ export function useOutbox(client: Client | null | undefined): UseOutbox {
 export function useFileUrl(client: Client | null | undefined, name: string, id: string | null | undefined): UseFileUrl {
   const { subscribe, read } = useMemo(() => fileSource(client, name, id), [client, name, id]);
   return useSyncExternalStore(subscribe, read, read);
+}
+
+/** The source stays the same for as long as the query means the same. */
+function useList(client: Client | null | undefined, checkedQuery: () => Query): ListSource {
+  let query: Query | undefined;
+  let error: ClientError | undefined;
+  try {
+    query = checkedQuery();
+  } catch (failure) {
+    error = failure as ClientError;
+  }
+  return useMemo(
+    () => (query ? collectionSource(client, query) : refusedSource(error!)),
+    [client, query && keyOf(query), error?.message],
+  );
 }
 
 function documentSource(client: Client | null | undefined, name: string): Source<UseDocument<unknown>> {
@@ -343,25 +378,26 @@ function othersOf(awareness: Awareness, fields: readonly string[] | undefined): 
   return others;
 }
 
-function refusedSource(reason: ClientError): Source<UseCollection<unknown>> {
+function refusedSource(reason: ClientError): ListSource {
   const reject = (): Promise<void> => Promise.reject(reason);
   const actions = { patch: reject, delete: reject, discard: reject };
-  const snapshot: UseCollection<unknown> = {
+  const snapshot: UseCheckedCollection<unknown, unknown> = {
     ...OPENING,
     records: [],
+    invalid: [],
     connection: "refused",
     error: reason,
     ...actions,
   };
-  return { subscribe: () => () => {}, read: () => snapshot };
+  return { subscribe: () => () => {}, read: () => snapshot, readOnServer: () => snapshot };
 }
 
-function collectionSource(client: Client | null | undefined, query: Query): Source<UseCollection<unknown>> {
+function collectionSource(client: Client | null | undefined, query: Query): ListSource {
   /** A child's effect runs before this hook has subscribed, and a handler may run after the component is gone. */
   const use = async (call: (opened: Collection<unknown>) => Promise<void>): Promise<void> => {
     const [{ collection: opened }, release] = acquire(required(client), query);
     // The list must know that the user has seen its records, also before this hook has subscribed.
-    if (snapshot.records.length) opened.getState();
+    if (hasRecords(snapshot)) opened.getState();
     await call(opened).finally(release);
   };
   const actions: Pick<Collection<unknown>, "patch" | "delete" | "discard"> = {
@@ -369,11 +405,11 @@ function collectionSource(client: Client | null | undefined, query: Query): Sour
     delete: (name) => use((opened) => opened.delete(name)),
     discard: (name) => use((opened) => opened.discard(name)),
   };
-  const empty: UseCollection<unknown> = { ...OPENING, records: [], ...actions };
+  const empty: UseCollection<unknown> = { ...OPENING, ...noRecords(query), ...actions };
   // When `where` changes, the previous collection is still open, so the records that still match stay on the screen.
-  const records = isOpen(client) ? firstRecords(client, query) : [];
+  const first = isOpen(client) ? firstRecords(client, query) : empty;
   const loaded = isOpen(client) && isLoadedInAnyOrder(client, query);
-  let snapshot = records.length || loaded ? { ...empty, records, loaded } : empty;
+  let snapshot = hasRecords(first) || loaded ? { ...empty, ...first, loaded } : empty;
   const subscribe = (changed: () => void): (() => void) => {
     if (!isOpen(client)) return idle(client, (state) => ((snapshot = { ...snapshot, ...state }), changed()));
     const [shared, release] = acquire(client, query);
@@ -393,14 +429,10 @@ function collectionSource(client: Client | null | undefined, query: Query): Sour
   return { subscribe, read: () => snapshot, readOnServer: () => empty };
 }
 
-function recordSource(client: Client | null | undefined, name: string): Required<Source<UseRecord<unknown>>> {
-  let list: Source<UseCollection<unknown>>;
-  try {
-    list = collectionSource(client, recordQueryOf(name));
-  } catch (error) {
-    list = refusedSource(error as ClientError);
-  }
-  const { subscribe, read, readOnServer = read } = list;
+function recordSource(
+  { subscribe, read, readOnServer }: ListSource,
+  name: string,
+): Required<Source<UseRecord<unknown>>> {
   const actions: Pick<UseRecord<unknown>, "patch" | "delete" | "discard"> = {
     patch: (patch) => read().patch(name, patch),
     delete: () => read().delete(name),
@@ -498,13 +530,27 @@ function keyOf({ prefix, selection, order }: Query): string {
   return JSON.stringify([prefix, selection?.id, order?.id]);
 }
 
+/** Only the hooks that have the same schema can share a list. */
+function sharingKeyOf(query: Query): string {
+  const { schema } = query;
+  if (!schema) return keyOf(query);
+  if (!schemaIds.has(schema)) schemaIds.set(schema, ++lastSchemaId);
+  return keyOf(query) + String(schemaIds.get(schema));
+}
+
+function hasRecords({ records, invalid }: Lists): boolean {
+  return records.length > 0 || !!invalid?.length;
+}
+
 function collectionsOf(client: Client): Map<string, SharedCollection> {
   return (client as ClientInternals).shared("hooks", () => new Map<string, SharedCollection>());
 }
 
-function firstRecords(client: Client, query: Query): UseCollection<unknown>["records"] {
-  const shared = collectionsOf(client).get(keyOf(query));
-  return shared?.collection.state.records ?? recordsInMemory(client as ClientInternals, query);
+function firstRecords(client: Client, query: Query): Lists {
+  const shared = collectionsOf(client).get(sharingKeyOf(query));
+  if (!shared) return recordsInMemory(client as ClientInternals, query);
+  const { records, invalid } = shared.collection.state;
+  return { records, ...(invalid && { invalid }) };
 }
 
 function isLoadedInAnyOrder(client: Client, { prefix, selection }: Query): boolean {
@@ -516,7 +562,7 @@ function isLoadedInAnyOrder(client: Client, { prefix, selection }: Query): boole
 
 /** The components of a page share one copy of the records. */
 function acquire(client: Client, query: Query): [SharedCollection, release: () => void] {
-  const key = keyOf(query);
+  const key = sharingKeyOf(query);
   const all = collectionsOf(client);
   const found = all.get(key);
   // `forget` closes a list although components are using it.

@@ -3,13 +3,13 @@ import * as read from "./decode-fields.ts";
 import type { Encoder } from "./encode-fields.ts";
 import { list, maybe, raw, text, uint } from "./encode-fields.ts";
 import type { PeerId } from "./ids.ts";
-import { HEALTH_PROBLEMS_MAX, HEALTH_WORD_BYTES_MAX, PEER_NAME_LENGTH_MAX } from "./limits.ts";
+import { APP_VERSION_BYTES_MAX, HEALTH_PROBLEMS_MAX, HEALTH_WORD_BYTES_MAX, PEER_NAME_LENGTH_MAX } from "./limits.ts";
 import type { Reader } from "./reader.ts";
 import { fromHex } from "./reader.ts";
 
 export type HealthMessage = Health | RelayedHealth;
 
-/** It has only fixed words and numbers, and never a document's name, a path or the text of an error. */
+/** It has only fixed words, numbers and the application's version, and never a document's name, a path or the text of an error. */
 export interface HealthReport {
   /** `ready`, `joining` or `read-only`. Later releases may add states. */
   readonly state: string;
@@ -21,6 +21,8 @@ export interface HealthReport {
   readonly repairs: number;
   /** The number of quarantined documents. */
   readonly quarantined: number;
+  /** The `appVersion` of the peer, if it has one. */
+  readonly appVersion?: string | undefined;
 }
 
 /** The sender's own health. */
@@ -78,6 +80,7 @@ function encodeReport(encoder: Encoder, report: HealthReport): void {
   maybe(encoder, report.freePercent);
   uint(encoder, report.repairs);
   uint(encoder, report.quarantined);
+  if (report.appVersion !== undefined) text(encoder, report.appVersion);
 }
 
 function decodeReport(reader: Reader): HealthReport {
@@ -88,5 +91,6 @@ function decodeReport(reader: Reader): HealthReport {
     freePercent: read.maybe(reader),
     repairs: reader.varUint(),
     quarantined: reader.varUint(),
+    ...(reader.remaining > 0 && { appVersion: reader.text(APP_VERSION_BYTES_MAX) }),
   };
 }

@@ -21,6 +21,7 @@ export {
   PEER_NAME_LENGTH_MAX,
   FRAGMENTS_IN_FLIGHT_MAX,
   HEALTH_PROBLEMS_MAX,
+  APP_VERSION_BYTES_MAX,
   INTEREST_KEYS_MAX,
   KEPT_UPDATES_MAX,
   LINK_FRAME_BYTES,
@@ -108,6 +109,7 @@ export type {
 } from "./message.ts";
 export { FILLINGS } from "./message.ts";
 export type { Custody, CustodyAsk, PendingUpdate } from "./departure-message.ts";
+export { isAppVersion, isPeerName } from "./labels.ts";
 export type { Health, HealthMessage, HealthReport, RelayedHealth } from "./health-message.ts";
 export type { BeatAsk, InterestOffer } from "./metered-message.ts";
 export type { Gone, Graft, Have, OrdinalRange, OriginRanges, Prune } from "./tree-message.ts";

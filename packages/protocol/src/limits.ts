@@ -114,6 +114,8 @@ export const PEER_NAME_LENGTH_MAX = 64;
 /** Problems in one health report, and the size of each word in it. Part of the wire format. */
 export const HEALTH_PROBLEMS_MAX = 64;
 export const HEALTH_WORD_BYTES_MAX = 64;
+/** The option `appVersion`, which a health report carries. Part of the wire format. */
+export const APP_VERSION_BYTES_MAX = 64;
 
 /** Metered links in a row that awareness and the measurement of lag cross. Edits cross any number. */
 export const METERED_HOPS_MAX = 7;

@@ -53,7 +53,10 @@ const member = fc.record(
 );
 
 const word = fc.string({ maxLength: 12 });
-const report = fc.record({ state: word, problems: list(word), freePercent: known, repairs: uint, quarantined: uint });
+const report = fc.record(
+  { state: word, problems: list(word), freePercent: known, repairs: uint, quarantined: uint, appVersion: word },
+  { requiredKeys: ["state", "problems", "freePercent", "repairs", "quarantined"] },
+);
 
 const FIELDS: { readonly [T in Message["type"]]: { readonly [field: string]: fc.Arbitrary<unknown> } } = {
   hello: {

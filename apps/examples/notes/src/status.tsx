@@ -22,6 +22,7 @@ export function Status({ note, isMissing }: { note: ClientDocument; isMissing: b
           {" "}
           on {peer}
           {state.transport === "http" && " over HTTP"}
+          {state.cutOffSince && `, cut off since ${new Date(state.cutOffSince).toLocaleString()}`}
         </small>
       )}
     </p>
@@ -30,7 +31,8 @@ export function Status({ note, isMissing }: { note: ClientDocument; isMissing: b
 
 type Tone = "good" | "busy" | "warning" | "error";
 
-function describe({ connection, saved, loaded, storage, readOnly }: DocumentState, isMissing: boolean): [Tone, string] {
+function describe(state: DocumentState, isMissing: boolean): [Tone, string] {
+  const { connection, cutOffSince, saved, loaded, storage, readOnly } = state;
   if (connection === "deleted") return ["error", "Deleted"];
   if (connection === "refused" || connection === "closed") return ["error", "Not syncing"];
   if (readOnly) return ["warning", "Read-only"];
@@ -40,5 +42,5 @@ function describe({ connection, saved, loaded, storage, readOnly }: DocumentStat
   }
   if (!loaded || (saved && connection === "connecting")) return ["busy", "Connecting"];
   if (isMissing) return ["warning", "No such note"];
-  return saved ? ["good", "Saved"] : ["busy", "Saving"];
+  return saved ? [cutOffSince ? "warning" : "good", "Saved"] : ["busy", "Saving"];
 }

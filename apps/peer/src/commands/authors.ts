@@ -18,6 +18,9 @@ export interface AuthorsOptions extends ControlOptions {
 const COLUMNS = [{ title: "BY" }, { title: "AT" }, { title: "TEXT" }];
 const FIELD_COLUMNS = [{ title: "BY" }, { title: "AT" }, { title: "FIELD" }];
 
+const NOT_RECORDING =
+  "this peer does not record authors; start every writer with --authors to record those of later edits";
+
 export function defineAuthors(command: Command, end: (code: ExitCode) => void): void {
   command
     .description(
@@ -31,7 +34,7 @@ export function defineAuthors(command: Command, end: (code: ExitCode) => void): 
 }
 
 const helpText: readonly Block[] = [
-  "With --json: {name, root, runs[{text, by, at, change, path, offset, start, end}], fields[{path, by, at}]}. by is null if the author is not known for certain.",
+  "With --json: {name, root, recording, runs[{text, by, at, change, path, offset, start, end}], fields[{path, by, at}]}. by is null if the author is not known for certain.",
   examples("yarrow authors notes/today --data ./a", "yarrow authors notes/today --root default --json --data ./a"),
 ];
 
@@ -63,6 +66,8 @@ export async function printAuthors(
     if (fields === undefined) parts.push("the peer lists no fields, because there are too many");
     else if (fields.length > 0) parts.push(formatTable(FIELD_COLUMNS, fields));
     await printLine(parts.join("\n\n") || (isComparison ? "the text is the same" : "there is no text"));
+    const hasUnknown = [...answer.runs, ...(answer.fields ?? [])].some(({ by }) => by === null);
+    if (hasUnknown && !answer.recording) await printLine(`\n${ink(NOT_RECORDING, "yellow")}`);
     return EXIT_CODES.good;
   });
 }

@@ -24,6 +24,9 @@ const HISTORY_COLUMNS: readonly Column[] = ["SENT", "RECEIVED", "LAST EQUAL"].ma
   align: "right",
 }));
 
+/** Shown if any linked peer has reported one. */
+const APP_VERSION_COLUMN: Column = { title: "APP VERSION" };
+
 /** Shown if any link is encrypted. */
 const ENCRYPTED_COLUMN: Column = { title: "ENCRYPTED" };
 const ENCRYPTED = { peers: "yes", server: "to its server", none: "no" } as const;
@@ -50,6 +53,7 @@ function formatProcess(status: StatusReport): string {
   const facts = formatFacts([
     ["peer", stateInColour(state)],
     ["name", printable(name)],
+    ...formatAppVersion(status),
     ["address", url ?? "not listening"],
     ...formatDemotion(status),
     ...formatSearchMark(status),
@@ -66,6 +70,7 @@ function formatReplica(status: StatusReport): string {
   const facts = formatFacts([
     ["peer", `${ink(status.peerId, "bold")}  ${stateInColour(status.state)}  ${roleOf(status)}`],
     ["name", printable(status.name)],
+    ...formatAppVersion(status),
     ["address", status.url ?? "not listening"],
     ...(status.role === "follower" ? ([["writers", formatWriters(status)]] as const) : []),
     ...formatDemotion(status),
@@ -94,6 +99,10 @@ function formatReplica(status: StatusReport): string {
   const mayCatchUp = status.links.some(({ role, equal }) => role === "writer" && !equal);
   const ahead = status.links.filter(({ theyHoldMore }) => theyHoldMore > 0 && !mayCatchUp).map(formatAhead);
   return `${facts}${alarms.join("")}${missing.join("")}${ahead.join("")}\n\n${formatLinks(status)}${formatMerged(status)}`;
+}
+
+function formatAppVersion({ appVersion }: StatusReport): (readonly [string, string])[] {
+  return appVersion ? [["app version", printable(appVersion)]] : [];
 }
 
 function formatDemotion({ demotion }: StatusReport): (readonly [string, string])[] {
@@ -224,6 +233,7 @@ export function formatLinks({
     links.some(({ limit }) => limit !== null),
     links.some(({ protection }) => protection !== null && protection !== "none"),
   ];
+  const hasAppVersions = links.some(({ health }) => health?.appVersion);
   const rows = links.map((link) => [
     link.peerId === null ? ink("unknown", "dim") : formatPeer(link),
     link.url === null ? ink("incoming", "dim") : printable(link.url),
@@ -232,12 +242,14 @@ export function formatLinks({
     link.state !== "open" ? "" : link.equal ? ink("equal", "green") : ink("differ", "yellow"),
     link.rttMs === null ? "" : formatDuration(link.rttMs),
     link.lagMs === null ? "" : link.lagMs === 0 ? "none" : formatDuration(link.lagMs),
+    ...(hasAppVersions ? [printable(link.health?.appVersion ?? "")] : []),
     ...(encrypted ? [link.protection === null ? "" : ENCRYPTED[link.protection]] : []),
     ...(limited ? [link.limit === null ? "" : `${formatBytes(link.limit)}/s`] : []),
     ...formatHistory(link),
   ]);
   const columns = [
     ...LINK_COLUMNS,
+    ...(hasAppVersions ? [APP_VERSION_COLUMN] : []),
     ...(encrypted ? [ENCRYPTED_COLUMN] : []),
     ...(limited ? [LIMIT_COLUMN] : []),
     ...HISTORY_COLUMNS,
@@ -256,9 +268,10 @@ function formatHistory({ sentBytes, receivedBytes, lastEqualMs }: StatusReport["
 function formatIndirect(links: StatusReport["links"], indirect: StatusReport["indirect"]): string {
   const lines = indirect
     .filter(({ lastSeenMs }) => !lastSeenMs)
-    .map(({ peerId, name, via }) => {
+    .map(({ peerId, name, via, health }) => {
       const peer = name ? formatPeer({ peerId, name }) : formatPeerId(peerId, links);
-      return `${ink("indirect", "green")}  ${peer} is reached through ${formatPeerId(via, links)}`;
+      const version = health?.appVersion ? `, and has app version ${printable(health.appVersion)}` : "";
+      return `${ink("indirect", "green")}  ${peer} is reached through ${formatPeerId(via, links)}${version}`;
     });
   return lines.length === 0 ? "" : `\n\n${lines.join("\n")}`;
 }

@@ -35,3 +35,12 @@ test("[VER1] versions and authors on the command line", LONG, async () => {
     });
   }
 });
+
+test("[VER1] authors says when the peer records none", async () => {
+  const data = mkdtempSync(join(tmpdir(), "yarrow-versions-"));
+  onTestFinished(() => rmSync(data, { recursive: true, force: true }));
+  await using peer = await createPeer({ data });
+  await peer.writeRecords([{ name: "record", value: { n: 1 } }], { principal: "eve" });
+  expect((await say(["authors", "record", "--data", data])).stdout).toContain("this peer does not record authors");
+  expect(JSON.parse((await say(["authors", "record", "--json", "--data", data])).stdout).recording).toBe(false);
+});

@@ -41,6 +41,18 @@ it("[AE20] a progress bar shows a peer's initial sync", () => {
   expect(show({ documents: 0, total: 0, perSecond: 0 })).toContain("0 % ");
 });
 
+it("[COL1503] the links show the version of each site's application, if any has one", () => {
+  const show = (appVersion) => {
+    const health = { state: "ready", problems: [], repairs: 0, quarantined: 0, appVersion };
+    const indirect = [{ peerId: "cd".repeat(16), name: "till", via: LINK.peerId, lastSeenMs: 0, health }];
+    return stripVTControlCharacters(
+      formatLinks({ links: [{ ...LINK, health }], paused: false, apart: false, indirect }),
+    );
+  };
+  expect(show("2.1")).toMatch(/APP VERSION.*\n.* 2\.1\b[^]*till.* has app version 2\.1$/);
+  expect(show(null)).not.toMatch(/version/i);
+});
+
 it("[CNF371] a follower's status has the age of its mark, and names each awaited writer once", () => {
   const show = (ageMs, awaitedWriters = []) => formatSearchMark({ searchMark: { ageMs, awaitedWriters } })[0]?.[1];
   const instance = { peerId: "ab".repeat(16), name: "web-1" };

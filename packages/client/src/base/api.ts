@@ -130,6 +130,11 @@ export interface DocumentState {
   readonly peer: string | undefined;
   /** How that peer is connected. The client uses HTTP only while WebSockets fail. */
   readonly transport: "websocket" | "http" | undefined;
+  /**
+   * Set while the connected peer is cut off from the other writers, so that its data may be old: when it last heard from
+   * one, in milliseconds since 1970.
+   */
+  readonly cutOffSince?: number | undefined;
   /** Whether content has arrived from a peer or from the offline copy. */
   readonly loaded: boolean;
   /** Whether every insertion and deletion in `doc` and its subdocuments is on a peer's disk. */
@@ -155,6 +160,8 @@ export interface DocumentList extends Subscribable<ListState> {
 
 export interface ListState {
   readonly connection: Exclude<Connection, "deleted">;
+  /** As in a {@link DocumentState}. */
+  readonly cutOffSince?: number | undefined;
   /** Sorted by name. Until a peer has answered, these are the documents that have an offline copy. */
   readonly documents: readonly ListedDocument[];
   readonly error: ClientError | undefined;

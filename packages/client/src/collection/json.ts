@@ -1,6 +1,8 @@
-/** Comparisons of JSON values. */
+/** Comparisons and copies of JSON values. */
 
 export type JsonObject = Record<string, unknown>;
+
+const SPREAD_KEYS_MAX = 128;
 
 /** The page may have put anything into `other`, even a cycle. */
 export function isSameJson(json: unknown, other: unknown): boolean {
@@ -31,4 +33,19 @@ export function fieldOf(object: JsonObject, key: string): unknown {
 export function setField(object: JsonObject, key: string, value: unknown): void {
   if (key !== "__proto__") object[key] = value;
   else Object.defineProperty(object, key, { value, writable: true, enumerable: true, configurable: true });
+}
+
+/** Unlike `structuredClone`, it shares the strings, which are most of a record's memory. */
+export function copyOf<Value>(json: Value): Value {
+  if (!isObject(json)) return json;
+  if (Array.isArray(json)) return json.map(copyOf) as Value;
+  // Spreading makes the smallest objects, but is slow for one with many keys.
+  const isSpread = Object.keys(json).length <= SPREAD_KEYS_MAX;
+  const copy: Record<string, unknown> = isSpread ? { ...json } : {};
+  // Without a JIT compiler, this is faster than a loop over the keys.
+  for (const key in json) {
+    const field = json[key];
+    if ((!isSpread || typeof field === "object") && Object.hasOwn(json, key)) setField(copy, key, copyOf(field));
+  }
+  return copy as Value;
 }

@@ -29,7 +29,7 @@ import { concat } from "../wire/multiplexer.ts";
 import { Failover } from "./failover.ts";
 import type { FailoverEffect, FailoverEvent, Location } from "./failover.ts";
 
-export type ConnectionState = Pick<DocumentState, "connection" | "error" | "peer" | "transport">;
+export type ConnectionState = Pick<DocumentState, "connection" | "error" | "peer" | "transport" | "cutOffSince">;
 
 /** What the driver needs of its document. */
 interface Owner {
@@ -198,6 +198,7 @@ export class ProviderDriver {
           error: effect.error,
           peer: isConnected ? provider.serverUrl : undefined,
           transport: isConnected ? (this.#channel!.connection?.transport ?? "websocket") : undefined,
+          ...(!isConnected && { cutOffSince: undefined }),
         });
       }
     }

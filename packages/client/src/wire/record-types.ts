@@ -10,18 +10,20 @@ type Unchecked = Scalar | readonly Scalar[];
 
 type Escaped<Key extends string> = Key extends `${infer Head}.${infer Tail}` ? `${Head}\\.${Escaped<Tail>}` : Key;
 
-/** A union of `[path, type]` for each field below `Path`. A path never leads into an array. */
+/** A union of `[path, type]` for each field below `Path`. A path never leads into an array, and `object` may have any. */
 type Fields<Value, Path extends string, Depth extends readonly unknown[]> = unknown extends Value
   ? [`${Path}${string}`, Unchecked]
   : Value extends Scalar | undefined | readonly unknown[]
     ? never
     : Depth["length"] extends KeysCheckedMax
       ? [`${Path}${string}`, Unchecked]
-      : {
-          [Key in keyof Value & (string | number)]:
-            | [`${Path}${Escaped<`${Key}`>}`, unknown extends Value[Key] ? Unchecked : Value[Key]]
-            | Fields<Value[Key], `${Path}${Escaped<`${Key}`>}.`, [...Depth, Key]>;
-        }[keyof Value & (string | number)];
+      : [keyof Value] extends [never]
+        ? [`${Path}${string}`, Unchecked]
+        : {
+            [Key in keyof Value & (string | number)]:
+              | [`${Path}${Escaped<`${Key}`>}`, unknown extends Value[Key] ? Unchecked : Value[Key]]
+              | Fields<Value[Key], `${Path}${Escaped<`${Key}`>}.`, [...Depth, Key]>;
+          }[keyof Value & (string | number)];
 
 type Elements<Field> = Field extends readonly (infer Element)[]
   ? unknown extends Element
@@ -64,8 +66,8 @@ type Conditions<All extends [string, unknown]> = {
   readonly [Path in All[0] as HasFreeKey<Path> extends true ? Path : never]: Condition<FieldAt<All, Path>>;
 };
 
-/** A `where` for records of the type `Value`. Use it as `{ "buyer.town": "Rome" } satisfies RecordWhere<Order>`. */
+/** A `where` for records of the type `Value`, such as `{ "buyer.town": "Rome" }`. */
 export type RecordWhere<Value> = Conditions<Fields<Value, "", []>>;
 
-/** A `sort` for records of the type `Value`. Use it as `"-total" satisfies RecordSort<Order>`. */
+/** A `sort` for records of the type `Value`, such as `"-total"`. */
 export type RecordSort<Value> = `${"" | "-"}${Fields<Value, "", []>[0]}`;

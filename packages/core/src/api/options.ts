@@ -46,6 +46,11 @@ export interface PeerOptions<Doc = Y.Doc> {
    */
   readonly name?: string | undefined;
   /**
+   * The version of your application and its rules, at most 64 bytes. The status of this peer and of linked peers shows
+   * it. Nothing is refused for it.
+   */
+  readonly appVersion?: string | undefined;
+  /**
    * `host:port` for clients, peers and health checks. Port 0 picks a free port. By default the peer does not listen and
    * only makes outgoing connections.
    */

@@ -1,4 +1,5 @@
 /** Public types: listing, finding and writing many JSON records at once. */
+import type { RecordSort, RecordWhere } from "@yarrow/client/wire";
 import type { YarrowErrorCode } from "@yarrow/protocol";
 import type { WriteOptions } from "./documents.ts";
 
@@ -36,16 +37,16 @@ export interface FieldOperators {
   readonly $exists?: boolean;
 }
 
-export interface RecordsOptions {
+export interface RecordsOptions<Value = Record<string, unknown>> {
   /** Returns only the records whose names start with this. */
   readonly prefix?: string | undefined;
   /**
    * Dotted paths, each with the value that it must equal or with operators, such as
    * `{ "supplier.country": "DE", price: { $lt: 20 } }`. `\.` is a dot in a key.
    */
-  readonly where?: Readonly<Record<string, string | number | boolean | null | FieldOperators>> | undefined;
+  readonly where?: RecordWhere<Value> | undefined;
   /** Orders by this field and then by name, such as `price`, or `-price` for the reverse order. */
-  readonly sort?: string | undefined;
+  readonly sort?: RecordSort<Value> | undefined;
   /** With `sort`: orders strings without regard to case and accents, by one fixed table. Default false. */
   readonly fold?: boolean | undefined;
   /** Gives each record its `base`. Default false, because a write with a base adds about 23 bytes to its record for ever. */
@@ -115,7 +116,7 @@ export interface RecordMethods {
    * Yields records in order of name or of `sort`, with every write that this peer has acknowledged. Errors: YARROW_CONFIG_INVALID;
    * YARROW_DOCUMENT_QUARANTINED after the last record, if some could not be read; with `where` or `sort`, those of `query`.
    */
-  records<Value = Record<string, unknown>>(options?: RecordsOptions): AsyncIterable<JsonRecord<Value>>;
+  records<Value = Record<string, unknown>>(options?: RecordsOptions<NoInfer<Value>>): AsyncIterable<JsonRecord<Value>>;
   /**
    * Applies each value as a JSON merge patch, creating the record if needed, or deletes it. The records must lie in one space. Each
    * succeeds or fails by itself, and the results are in the same order. Errors: a `RecordsFailedError` with all results

@@ -25,6 +25,8 @@ export interface PeerStatus {
   readonly incarnation: ProcessId;
   /** This peer's Yarrow version. */
   readonly version: string;
+  /** The `appVersion` option. That of another peer is in its `health`. */
+  readonly appVersion: string | undefined;
   readonly clusterId: ClusterId | undefined;
   /** The public key (`ed25519:…`) that this peer authenticates with. Add it to other peers' lists of trusted keys. */
   readonly publicKey: string;

@@ -36,6 +36,7 @@ const health = z
     freePercent: unknownAmount.describe("Its free disk space, in steps of five."),
     repairs: amount.describe("How often it has repaired its database file."),
     quarantined: amount,
+    appVersion: z.string().nullable().describe("Its `app-version` setting."),
     reportedMs: amount.describe("The time since the report arrived. A peer reports only changes."),
   })
   .nullable()
@@ -253,6 +254,7 @@ export const statusReport: z.ZodType<StatusReport> = z.object({
   spaces: list(spaceReport).nullable().describe("Every listed space. Null without the `spaces` setting."),
   conflicts: amount.describe("Open conflicts."),
   name: z.string().describe("This peer's `name` setting, or its host name."),
+  appVersion: z.string().nullable().describe("This peer's `app-version` setting."),
   indirect: list(
     z.object({
       peerId,

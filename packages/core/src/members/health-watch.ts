@@ -10,6 +10,7 @@ const FREE_PERCENT_STEP = 5;
 const FREE_PERCENT_MARGIN = 1;
 
 export interface HealthWatch {
+  readonly appVersion?: string | undefined;
   readonly problems: Pick<Problems, "all">;
   /** The problems of the process, which include those that the application's hook returns. */
   readonly otherProblems: () => readonly Problem[];
@@ -23,7 +24,7 @@ export interface HealthWatch {
 
 /** Returns a function that stops watching. It never reads the store, so a hung disk does not block it. */
 export function watchHealth(watch: HealthWatch): () => void {
-  const { problems, otherProblems, disk, isDiskFull, isUrgent = false, repairs, submit } = watch;
+  const { appVersion, problems, otherProblems, disk, isDiskFull, isUrgent = false, repairs, submit } = watch;
   let wasFull = false;
   let freePercent: number | undefined;
   let told: string | undefined;
@@ -32,7 +33,7 @@ export function watchHealth(watch: HealthWatch): () => void {
     freePercent = space && stepFreePercent((100 * space.freeBytes) / space.totalBytes, freePercent);
     const parts = [...new Set([...partsOf(() => problems.all), ...partsOf(otherProblems)])].sort();
     wasFull = isDiskFull();
-    const health = { problems: parts, freePercent, isDiskFull: wasFull, repairs: repairs() };
+    const health = { problems: parts, freePercent, isDiskFull: wasFull, repairs: repairs(), appVersion };
     if (JSON.stringify(health) === told) return;
     told = JSON.stringify(health);
     submit({ type: "set-health", health, ...(isUrgent && { isUrgent }) });

@@ -4,7 +4,7 @@
  */
 import { hostname } from "node:os";
 import { inspect } from "node:util";
-import { PEER_NAME_LENGTH_MAX, YarrowError } from "@yarrow/protocol";
+import { APP_VERSION_BYTES_MAX, isAppVersion, isPeerName, PEER_NAME_LENGTH_MAX, YarrowError } from "@yarrow/protocol";
 import type { PeerId } from "@yarrow/protocol";
 import type { Fact } from "@yarrow/replica";
 import type { LogLine } from "../base/monitoring/log.ts";
@@ -13,9 +13,6 @@ import type { PeerNamesRow } from "../store/metadata/peer-names-row.ts";
 /** Names of other peers that are remembered. Beyond this, the one that linked longest ago is forgotten. */
 const PEER_NAMES_MAX = 1_024;
 
-/** Characters with which a name could move a cursor, break a line or reorder the text around it. */
-const UNPRINTABLE = /[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\p{Bidi_Control}]/u;
-
 /** Validates the `name` option, whose default is the host name. Errors: YARROW_CONFIG_INVALID. */
 export function checkPeerName(given: string | undefined): string {
   if (given === undefined) return [hostname().slice(0, PEER_NAME_LENGTH_MAX)].find(isPeerName) ?? "localhost";
@@ -23,6 +20,15 @@ export function checkPeerName(given: string | undefined): string {
   throw new YarrowError(
     "YARROW_CONFIG_INVALID",
     `name must be text of 1 to ${PEER_NAME_LENGTH_MAX} characters without control characters, not ${inspect(given)}`,
+  );
+}
+
+/** Validates the `appVersion` option, which is a label too. Errors: YARROW_CONFIG_INVALID. */
+export function checkAppVersion(given: string | undefined): string | undefined {
+  if (given === undefined || isAppVersion(given)) return given;
+  throw new YarrowError(
+    "YARROW_CONFIG_INVALID",
+    `appVersion must be text of 1 to ${APP_VERSION_BYTES_MAX} bytes without control characters, not ${inspect(given)}`,
   );
 }
 
@@ -62,8 +68,4 @@ export class PeerNames {
     this.#log({ level: "info", message: "learned the name of a linked peer", fields: { peerId, peerName } });
     if (!fact.ephemeral) this.#row.write([...this.#names]);
   }
-}
-
-export function isPeerName(name: unknown): boolean {
-  return typeof name === "string" && name !== "" && name.length <= PEER_NAME_LENGTH_MAX && !UNPRINTABLE.test(name);
 }

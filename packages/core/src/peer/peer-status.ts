@@ -1,10 +1,10 @@
 /** The status of one replica and its services. */
+import { isPeerName } from "@yarrow/protocol";
 import type { ReplicaStatus, SitesStatus } from "@yarrow/replica";
 import { signInKeysOf } from "../auth/token-authorize.ts";
 import { VERSION } from "../base/version.ts";
 import type { LinkStatus, PeerStatus } from "../api/status.ts";
 import { formatKey } from "../members/credentials.ts";
-import { isPeerName } from "../members/peer-names.ts";
 import { adviceFor } from "../links/link-advice.ts";
 import { expendableBytes } from "../store/disk-space/expendable-files.ts";
 import type { PeerContext } from "./peer-context.ts";
@@ -37,6 +37,7 @@ function describe(running: PeerContext, status: ReplicaStatus): PeerStatus {
     name: options.name,
     incarnation: parts.processId,
     version: VERSION,
+    appVersion: options.appVersion,
     clusterId: status.clusterId,
     publicKey: formatKey(parts.credentials.publicKey),
     role: status.role,

@@ -96,7 +96,7 @@ export class RunningPeer implements PeerContext {
     await features.consumers.start();
     await features.rows?.followRole();
     this.#lifecycle = "ready";
-    if (this.#failure === undefined) this.#watches.push(this.services.reportHealth());
+    if (this.#failure === undefined) this.#watches.push(this.services.reportHealth(), this.services.reportCutOff());
     this.frontend.openToClients();
     await loop.committed();
     if (this.#failure !== undefined) throw this.#failure;

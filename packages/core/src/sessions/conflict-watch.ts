@@ -1,7 +1,8 @@
 /**
  * Tells the sessions that ask for it about the open conflicts of their document, at once and after every change. The
  * message has their number and a checksum, so the page knows when to fetch them, and learns nothing of those that its
- * user may not see. It ends with the incarnation that the session has joined, with which a device stamps its copy.
+ * user may not see. Then comes the incarnation that the session has joined, with which a device stamps its copy, and
+ * while the peer is cut off, the time since when.
  */
 import { createHash } from "node:crypto";
 import { MESSAGE_CONFLICTS } from "@yarrow/client/wire";
@@ -30,8 +31,8 @@ interface Watcher {
 }
 
 interface Watched {
-  /** `told` is the checksum that the session has last received. */
-  readonly watchers: Map<SubscriberId, Watcher & { readonly incarnation: number | undefined; told?: number }>;
+  /** `told` stands for the message that the session has last received. */
+  readonly watchers: Map<SubscriberId, Watcher & { readonly incarnation: number | undefined; told?: string }>;
   /** `again`: there has been a change or a new watcher since the reading began. */
   state: "idle" | "reading" | "again";
 }
@@ -41,6 +42,7 @@ export class ConflictWatch {
   readonly #watched = new Map<string, Watched>();
   /** The documents that have conflicts. Opening any other reads nothing. */
   readonly #affected = new Set<string>();
+  #cutOffSince: number | undefined;
 
   constructor(source: ConflictSource) {
     this.#source = source;
@@ -63,6 +65,12 @@ export class ConflictWatch {
     if (count > 0) this.#affected.add(name);
     else this.#affected.delete(name);
     this.refresh(name);
+  }
+
+  setCutOff(since: number | undefined): void {
+    if (since === this.#cutOffSince) return;
+    this.#cutOffSince = since;
+    for (const name of this.#watched.keys()) this.refresh(name);
   }
 
   /** Tells each watcher of the document whose view has changed. One reading at a time serves them all. */
@@ -89,9 +97,10 @@ export class ConflictWatch {
     if (conflicts === undefined) return void setTimeout(() => this.refresh(name), CONFLICTS_RETRY_MS).unref();
     for (const watcher of watched.watchers.values()) {
       const visible = this.#source.visibleTo(watcher.viewer(), conflicts);
-      const checksum = checksumOf(visible);
-      if (watcher.told !== checksum) watcher.send(frameOf(visible.length, checksum, watcher.incarnation));
-      watcher.told = checksum;
+      const fields = [visible.length, checksumOf(visible), watcher.incarnation, this.#cutOffSince];
+      const told = fields.join();
+      if (watcher.told !== told) watcher.send(frameOf(fields));
+      watcher.told = told;
     }
     if (isOutdated) this.refresh(name);
   }
@@ -106,11 +115,14 @@ function checksumOf(conflicts: readonly Conflict[]): number {
   return createHash("sha256").update(lines.join("\n")).digest().readUInt32BE(0) || 1;
 }
 
-function frameOf(count: number, checksum: number, incarnation: number | undefined): Uint8Array {
+/** The message ends at the first field that is missing. */
+function frameOf(fields: readonly (number | undefined)[]): Uint8Array {
   return buildBinaryFrame(
     encoding.encode((encoder) => {
-      for (const number of [MESSAGE_CONFLICTS, count, checksum]) encoding.writeVarUint(encoder, number);
-      if (incarnation !== undefined) encoding.writeVarUint(encoder, incarnation);
+      for (const field of [MESSAGE_CONFLICTS, ...fields]) {
+        if (field === undefined) return;
+        encoding.writeVarUint(encoder, field);
+      }
     }),
   );
 }

@@ -62,3 +62,6 @@ export const HAND_OVER_MS_MAX = 600_000;
 
 /** Pause before the conflicts of a watched document are read again after a failure. */
 export const CONFLICTS_RETRY_MS = 2_000;
+
+/** How often the sessions' news of whether the peer is cut off is brought up to date. */
+export const CUT_OFF_POLL_MS = 5_000;

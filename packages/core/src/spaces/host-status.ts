@@ -15,6 +15,7 @@ export type ProcessStatus = Pick<
   PeerStatus,
   | "peerId"
   | "name"
+  | "appVersion"
   | "incarnation"
   | "version"
   | "publicKey"

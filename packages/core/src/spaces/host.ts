@@ -59,6 +59,7 @@ import { Splits } from "./splits.ts";
 export interface HostParts extends FrontendParts {
   readonly options: FrontendParts["options"] & {
     readonly name: string;
+    readonly appVersion: string | undefined;
     readonly role: Role | undefined;
     readonly advertise: readonly string[] | undefined;
     /** Defined if the key is not that of the data folder. */
@@ -192,6 +193,7 @@ export class Host {
       name: options.name,
       incarnation: this.processId,
       version: VERSION,
+      appVersion: options.appVersion,
       publicKey: formatKey(credentials.publicKey),
       role,
       state: this.#closing !== undefined ? "closing" : this.#isStarting ? "starting" : serving,

@@ -187,6 +187,13 @@ export class Lag {
     return since(this.#asOf(now), now);
   }
 
+  /** On a follower: when a writer was last heard from, also through other followers. It is `now` while one counts as heard. */
+  writerHeardAt(now: number): number {
+    const writers = this.#count(now).flatMap((peerId) => this.#writers.get(peerId) ?? []);
+    const isHeard = writers.some((writer) => heldSilenceMs(writer, now) < this.#parts.config.linkSilentMs);
+    return isHeard ? now : Math.max(0, ...writers.map(({ heardAt }) => heardAt));
+  }
+
   describe(now: number): LagStatus {
     const { role } = this.#parts;
     const counted = role() === "writer" ? [] : this.#count(now);

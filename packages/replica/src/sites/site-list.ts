@@ -11,7 +11,7 @@
  *    site that has enough other links loses it, and leaves the list.
  * 4. An ephemeral peer is no site. It is known only while it is linked, and is never stored.
  */
-import type { Health, HealthReport, PeerId } from "@yarrow/protocol";
+import type { Health, HealthReport, PeerId, Role } from "@yarrow/protocol";
 import type { Credentials } from "../links/credentials.ts";
 import type { Link } from "../links/link.ts";
 import type { Links } from "../links/links.ts";
@@ -45,6 +45,8 @@ export interface Neighbour {
   addresses: readonly string[];
   /** The address under which this peer was last configured to dial it, whichever side dialled. */
   configuredUrl?: string | undefined;
+  /** Its role on its latest link. */
+  role?: Role | undefined;
   isSite: boolean;
   isEphemeral?: true | undefined;
   isLinked: boolean;
@@ -132,6 +134,7 @@ export class SiteList {
     const seemsToDepend = hello.wish === "join" || hello.wish === "keep" || hello.follows || link.metered;
     neighbour.isSite = this.#mayBeSite(link) && (neighbour.isSite || (!link.weDialled && seemsToDepend));
     neighbour.isLinked = true;
+    neighbour.role = hello.role;
     neighbour.isEphemeral = link.isEphemeral || undefined;
     neighbour.seenAt = now;
     this.#mayBeReplaced ||= neighbour.firstAt === now;

@@ -4,11 +4,13 @@
  */
 import type { ClusterId, HealthMessage, PeerId } from "@yarrow/protocol";
 import { normalPeerAddress } from "@yarrow/protocol";
+import type { ReplicaConfig } from "../config.ts";
 import type { Closing, ForgetPeer, SetHealth } from "../event.ts";
 import type { Link } from "../links/link.ts";
 import { withoutLoopback } from "../addresses/loopback.ts";
 import type { Hold } from "../membership/membership.ts";
 import type { ReplicaStatus, StatusParts } from "../status.ts";
+import { CutOff } from "./cut-off.ts";
 import { RelayedReports } from "./relayed-reports.ts";
 import { Reporter } from "./reporter.ts";
 import type { ReporterParts } from "./reporter.ts";
@@ -24,6 +26,7 @@ type Engine = "store" | "links" | "membership" | "directory" | "filling" | "read
 
 export interface SitesParts
   extends Pick<StatusParts, Engine>, Omit<SiteListParts, Engine | "replaced">, Pick<ReporterParts, "inviter"> {
+  readonly config: ReplicaConfig;
   readonly addresses: readonly string[];
   readonly metered?: boolean | undefined;
   /** The number of documents that are quarantined only in memory. */
@@ -33,6 +36,7 @@ export interface SitesParts
 
 export class Sites {
   readonly list: SiteList;
+  readonly cutOff: CutOff;
   readonly #reporter: Reporter;
   readonly #relayed = new RelayedReports();
   readonly #parts: SitesParts;
@@ -45,6 +49,7 @@ export class Sites {
     this.#jobUntil = mayBeJob ? now + JOB_MS_MAX : Number.NEGATIVE_INFINITY;
     const links = () => parts.links;
     this.list = new SiteList({ ...parts, links, replaced: (former, at) => this.#replaced(former, at) });
+    this.cutOff = new CutOff(this.list, parts.config, now);
     const { store, failedDocuments, clusterId, filling, readiness } = parts;
     this.#reporter = new Reporter({
       ...parts,
@@ -67,6 +72,7 @@ export class Sites {
 
   linkEnded(link: Link, now: number): void {
     this.list.linkEnded(link, now);
+    this.cutOff.linkEnded(link, now);
     this.#relayed.linkEnded(link);
     this.#reporter.checkSoon(now);
   }

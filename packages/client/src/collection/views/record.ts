@@ -1,21 +1,11 @@
 /** The object that `record()` returns. It is a list that can have only one name. */
-import { clientError } from "../../base/store.ts";
-import type { CollectionState, LiveRecord, RecordState } from "../api.ts";
-import { singleSelection } from "../model/selection.ts";
-import type { LiveCollection } from "./collection.ts";
-import type { Query } from "./options.ts";
+import type { Collection, CollectionRecord, CollectionState, InvalidRecord, LiveRecord, RecordState } from "../api.ts";
+import type { Lists } from "./shown.ts";
 
-/** Errors: invalid. */
-export function recordQueryOf(name: string): Query {
-  if (typeof name !== "string" || !name)
-    throw clientError(
-      "invalid",
-      `the name of a record must be a string that is not empty, got ${JSON.stringify(name)}`,
-    );
-  return { prefix: name, selection: singleSelection(name), order: undefined };
-}
+type ListState = CollectionState<unknown> & Lists;
+type Found = Partial<CollectionRecord<unknown> & InvalidRecord<unknown>>;
 
-export function recordOf(list: LiveCollection, name: string): LiveRecord<unknown> {
+export function recordOf(list: Collection<unknown, ListState>, name: string): LiveRecord<unknown> {
   const select = recordSelector(name);
   const getState = (): RecordState<unknown> => select(list.getState());
   return {
@@ -41,11 +31,26 @@ export function recordOf(list: LiveCollection, name: string): LiveRecord<unknown
 }
 
 /** The function returns the same object for as long as the record's state stays the same. */
-export function recordSelector(name: string): (list: CollectionState<unknown>) => RecordState<unknown> {
+export function recordSelector(name: string): (list: ListState) => RecordState<unknown> {
   let last: RecordState<unknown> | undefined;
-  return ({ records, loaded, saved, connection, storage, error }) => {
-    const { value, refused, conflicts = 0 } = records.find((record) => record.name === name) ?? {};
-    const next = { value, refused, conflicts, loaded, saved, connection, storage, error };
+  const isNamed = (record: { readonly name: string }): boolean => record.name === name;
+  return (list) => {
+    const { loaded, saved, connection, cutOffSince, storage, error } = list;
+    const found: Found | undefined = list.records.find(isNamed) ?? list.invalid?.find(isNamed);
+    const { value, refused, conflicts = 0, stored, issues } = found ?? {};
+    const checked = list.invalid && { stored, issues };
+    const next: RecordState<unknown> = {
+      value,
+      refused,
+      conflicts,
+      loaded,
+      saved,
+      connection,
+      cutOffSince,
+      storage,
+      error,
+      ...checked,
+    };
     const keys = Object.keys(next) as (keyof typeof next)[];
     if (!last || keys.some((key) => next[key] !== last![key])) last = next;
     return last;

@@ -50,10 +50,17 @@ export function readAuthors(
 }
 
 /** The body of the HTTP reply. It has several objects for each run, which would take long to clone. */
-export function readAuthorsJson(...request: Parameters<typeof readAuthors>): Uint8Array {
-  const { root, runs, fields } = readAuthors(...request);
+export function readAuthorsJson(
+  store: Store,
+  name: string,
+  options: AuthorsOptions,
+  through: number | undefined,
+  recording: boolean,
+): Uint8Array {
+  const { root, runs, fields } = readAuthors(store, name, options, through);
   const json = JSON.stringify({
     root,
+    recording,
     runs: runs.map((one) => ({ ...one, by: one.by ?? null, at: one.at ?? null, change: one.change ?? null })),
     fields: fields?.map(({ path, by, at }) => ({ path, by: by ?? null, at: at ?? null })),
   });

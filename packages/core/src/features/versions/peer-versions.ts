@@ -167,7 +167,8 @@ export class PeerVersions {
 
   async authorsJson(name: string, { root, since, version }: AuthorsOptions): Promise<Uint8Array> {
     this.#check(name);
-    return this.#run("authorsJson", name, { root, since, version }, this.#parts.authors.through);
+    const { through, isEnabled } = this.#parts.authors;
+    return this.#run("authorsJson", name, { root, since, version }, through, isEnabled);
   }
 
   #check(name: string): void {

@@ -34,6 +34,7 @@ export const authorRoutes = {
     },
     result: z.object({
       root: z.string(),
+      recording: z.boolean().describe("Whether this peer has the setting `authors` on."),
       runs: list(run),
       fields: list(field).describe("The values in maps and arrays. Absent if there are too many to list.").optional(),
     }),

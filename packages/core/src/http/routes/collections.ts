@@ -38,6 +38,7 @@ import { OTHER_OPERATIONS } from "../../scopes/operations.ts";
 import { ExpiredError, HttpError, errorBody, errorReply, isInternal } from "../error-reply.ts";
 import { actorOf, jsonBody, list, partQuery, prefixScope, route, text, whole } from "../route.ts";
 import type { RouteContext } from "../route.ts";
+import { cutOffSince } from "./listing.ts";
 import { assertInPrefix, known, parsePull, pullBody } from "./pull-body.ts";
 
 type Context<Body = unknown> = RouteContext<
@@ -128,6 +129,7 @@ export const collectionRoutes = {
         .describe("The conflict counts that have changed, or all that are not 0.")
         .optional(),
       cursor: z.string().describe("Only in the last line.").optional(),
+      cutOffSince,
       replaces: z.number().describe("The position in `since` of the cursor that was used.").optional(),
       unmatched: list(z.number()).describe("The positions of the digests that this peer does not have.").optional(),
       refill: z

@@ -48,7 +48,14 @@ const change = z.object({
     .optional(),
 });
 /** The last line, sent when there are no more changes or the limit is reached. */
-const end = z.object({ cursor: z.string() });
+export const cutOffSince = z
+  .number()
+  .describe(
+    "In the last line, if the peer is cut off: when it last heard from another writer, in milliseconds since 1970.",
+  )
+  .optional();
+
+const end = z.object({ cursor: z.string(), cutOffSince });
 
 const polling = {
   since: text().describe("The `cursor` of an earlier line. Default: the current position.").optional(),
@@ -105,7 +112,7 @@ export const listingRoutes = {
 };
 
 async function* changeLines(context: PollContext): AsyncGenerator<z.infer<typeof change> | z.infer<typeof end>> {
-  const { feed, devices, cursors, caller, query, signal } = context;
+  const { feed, devices, cursors, caller, query, signal, kernel } = context;
   const { prefix = "", updates = true, limit = ADMIN_CHANGES, waitMs = ADMIN_WAIT_MS } = query;
   const isLimited = caller.user !== undefined && prefix !== "";
   try {
@@ -117,7 +124,10 @@ async function* changeLines(context: PollContext): AsyncGenerator<z.infer<typeof
       yield isList ? listLineOf(context, logged) : lineFor(context, logged, updates, isLimited);
     // This one is always encrypted afresh, because an equal cursor would show that no other tenant has written.
     const cursor = feed.cursor(reader.after);
-    yield { cursor: isLimited ? cursors.encrypt(cursor) : cursor };
+    yield {
+      cursor: isLimited ? cursors.encrypt(cursor) : cursor,
+      cutOffSince: kernel.replica.cutOffSince(kernel.clock()),
+    };
   } catch (error) {
     if (!isLimited || !(error instanceof YarrowError) || error.code !== "YARROW_CURSOR_LOST") throw error;
     // The original message contains positions in the peer's log.

@@ -35,7 +35,8 @@ export async function* pull(context: Context, request: Pull): AsyncGenerator<Pul
   for await (const line of linesOf(context, request)) {
     const names = line.cursor === undefined ? [] : [...skippedBefore, ...unreadable.skipped(context.prefix)];
     const skipped = [...new Set(names)].filter((name) => context.names.has(name));
-    yield { completeMs, ...line, ...(skipped.length > 0 && { skipped }), cluster, follower };
+    const cutOffSince = line.cursor === undefined ? undefined : replica.cutOffSince(clock());
+    yield { completeMs, ...line, ...(skipped.length > 0 && { skipped }), cluster, follower, cutOffSince };
   }
 }
 
