@@ -64,11 +64,12 @@ async function startProxy(url) {
 describe("the overview", () => {
   test("[CON3, CON90] shows a link with its version, then as silent while it is still open, then as down", async () => {
     const proxy = await startProxy(shared.url);
-    const other = await serve("other", "--peer", proxy.url, "--no-discovery");
+    const other = await serve("other", "--peer", proxy.url, "--no-discovery", "--app-version", "till-2");
     const page = await open(`${shared.admin}/console/`);
     const row = `tr[data-peer="${other.peerId}"]`;
     await expectText(page, row, "In sync");
     await expectText(page, row, VERSION);
+    await expectText(page, row, "till-2");
     await expectText(page, "#verdict", "Healthy");
     proxy.cut();
     await expectText(page, row, "No response");
