@@ -15,7 +15,7 @@ export interface StoredBlock {
 }
 
 /** A side without lines has removed the block. */
-export interface StoredCopy {
+interface StoredCopy {
   readonly lines: readonly StoredLine[];
   /** Empty if the log names none. */
   readonly user: string;
