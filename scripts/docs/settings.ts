@@ -1,5 +1,6 @@
 /** Generates the settings reference. */
 import { CONFIG_KEYS, SETTINGS, shownDefault, variableOf } from "../../apps/peer/src/config/config-schema.ts";
+import { PROTECTION_NAMES, PROTECTIONS } from "../../packages/protocol/src/protections.ts";
 import { loadCommand } from "./commands.ts";
 import { code, page, sentence, table } from "./markdown.ts";
 
@@ -44,5 +45,28 @@ export async function settingsPage(): Promise<string> {
     return [code(option.flags), code(variableOf(key)), shownDefault(setting), description];
   });
   const settings = table(["Flag", "Environment variable", "Default", "Description"], rows);
-  return page("Settings", ABOUT, settings, ...VALUE_FORMATS);
+  return page("Settings", ABOUT, settings, ...protections(), ...VALUE_FORMATS);
+}
+
+function protections(): string[] {
+  const rows = PROTECTION_NAMES.map((name) => {
+    const entry = PROTECTIONS[name];
+    const leftOut =
+      entry.kind === "value" ? "Its last value applies." : `The problem ${code(entry.problem)}: ${entry.effect}.`;
+    const cells = ["refusesClients", "isCarried", "feature"].map((trait) => (trait in entry ? "yes" : ""));
+    return [code(`--${name}`), code(entry.option), leftOut, ...cells];
+  });
+  const titles = ["If it is left out", "Fails `/readyz`", "Kept by a restore or transfer", "Learned by a new folder"];
+  return [
+    "## Protections",
+    "A data folder [remembers these settings](../guides/configuration.md#settings-that-a-data-folder-remembers). " +
+      "A start with the value `none` ends a problem, and later starts can leave the setting out.",
+    table(["Flag", "Option", ...titles], rows),
+    "The last `--allow-origin` applies only with `--insecure` and without a login, where every page would otherwise be " +
+      "allowed. With `--apart`, nothing is missing, and the last `--role` and `--copies` do not apply. A follower needs " +
+      "no rules. An archive keeps the marks for login and rules even after `none`, and no values.",
+    "A peer that does not listen reports a login or rules that it has only learned of once a client comes. " +
+      "A daemon whose port is [for peers only](../guides/peer-authentication.md#a-port-for-peers-only) reports no " +
+      "missing login, rules or `load` hook, unless it has a certificate for clients.",
+  ];
 }

@@ -75,7 +75,7 @@ function* storageProblems({ state, documents, copies, query, problems }: Status)
 }
 
 function* clusterProblems(status: Status): Generator<Problem> {
-  const { duplicateIdentity, rolledBack, apart, paused, filling, links } = status;
+  const { duplicateIdentity, rolledBack, apart, paused, filling, links, clusterId } = status;
   if (duplicateIdentity)
     yield bad(
       "Two processes have the same peer id",
@@ -100,7 +100,11 @@ function* clusterProblems(status: Status): Generator<Problem> {
   else if (paused) yield warning("All links are paused", "This peer is not replicating.", "Run `yarrow link resume`.");
   if (filling !== null) {
     const detail = filling === "searching" ? "No peer with data is linked yet." : "Clients wait until it has finished.";
-    const remedy = "Check that the links below are up. To serve without the documents, run `yarrow link skip-sync`.";
+    const wayOut =
+      clusterId === null
+        ? "first restart it with its cluster's name in `--cluster`, or without `--peer` to begin a new cluster"
+        : "run `yarrow link skip-sync`";
+    const remedy = `Check that the links below are up. To serve without the documents, ${wayOut}.`;
     yield warning("The initial sync is in progress", detail, remedy);
   }
 }

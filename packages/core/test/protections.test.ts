@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { CHANNELS_SUBPROTOCOL } from "@yarrow/client/wire";
 import Database from "better-sqlite3";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { WebSocket } from "ws";
@@ -113,6 +114,19 @@ describe("a value that is left out", () => {
     expect(lines).toContainEqual({ setting: "backup-keep", value: 365 });
   });
 
+  it.for([undefined, { notes: {} }])("[STO1300] keeps shared connections off, with the spaces %j", async (spaces) => {
+    const data = await usedWith({ hocuspocus: false, spaces });
+    const agreedProtocol = async (options) => {
+      await using peer = await startPeer({ data, cluster: "shop", spaces, ...options });
+      const socket = new WebSocket(`${peer.url}/notes/a`, ["other", CHANNELS_SUBPROTOCOL]);
+      await once(socket, "open");
+      socket.terminate();
+      return socket.protocol;
+    };
+    expect(await agreedProtocol({})).toBe("other");
+    expect(await agreedProtocol({ hocuspocus: true })).toBe(CHANNELS_SUBPROTOCOL);
+  });
+
   it("[STO1300] keeps the allowed origins only where their lack would admit every page", async () => {
     const data = await usedWith({ insecure: true, allowOrigins: ["https://shop.example"] });
     const open = await startPeer({ data, insecure: true });
@@ -181,6 +195,40 @@ describe("code or a credential that is left out", () => {
     const unloaded = openTab(peer, "second");
     await until(() => loaded.provider.synced && unloaded.closes.includes(1013));
     expect(unloaded.provider.synced).toBe(false);
+  });
+
+  it("[STO1301] without its rules, a peer refuses a client that has no login, but takes a revocation", async () => {
+    const open = await startPeer({ data: await usedWith({ validate }), insecure: true });
+    expect([await put(open, "note"), await request(open, "/documents")]).toEqual([503, 200]);
+    const peer = await startPeer({ data: await usedWith({ validate }), authorize });
+    const init = { method: "POST", body: '{"user":"bob"}', headers: { "content-type": "application/json" } };
+    expect(await request(peer, "/revoke", init)).toBe(200);
+  });
+
+  it("[STO1301] without load, no request reaches a name that was never loaded", async () => {
+    const { load } = application({ first: "First page.", second: "The contract." }).hooks;
+    const data = await usedWith({ authorize, load }, (peer) => peer.show("first"));
+    const peer = await startPeer({ data, authorize });
+    const body = JSON.stringify({ records: [{ name: "second", value: {} }] });
+    await request(peer, "/records", { method: "POST", body, headers: { "content-type": "application/json" } });
+    expect({
+      loaded: await request(peer, "/documents/first"),
+      read: await request(peer, "/documents/second"),
+      write: await put(peer, "second"),
+      deletion: await request(peer, "/documents/second", { method: "DELETE" }),
+      copy: await request(peer, "/copy/first?to=second", { method: "POST" }),
+    }).toEqual({ loaded: 200, read: 503, write: 503, deletion: 503, copy: 503 });
+    expect(peer.status().documents.alive).toBe(1);
+  });
+
+  it("[STO1301] an erasure lists the missing store hook as pending, and reaches the row when it is back", async () => {
+    const { rows, hooks: usual } = application({ patient: "Kim has diabetes." });
+    const data = await usedWith(usual, (peer) => peer.show("patient").then(() => settle(peer)));
+    const lacking = await startPeer({ data });
+    expect(await lacking.erase("patient")).toMatchObject({ store: "pending" });
+    await lacking.close();
+    await settle(await startPeer({ data, ...usual }));
+    expect([...rows.keys()]).toEqual([]);
   });
 
   it("[STO1301] an erasure lists the missing archive as pending, and reaches it when it is back", async () => {

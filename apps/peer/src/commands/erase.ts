@@ -44,7 +44,7 @@ export function defineErase(command: Command, end: (code: ExitCode) => void): vo
 
 const helpText: readonly Block[] = [
   "Erasure cannot be undone. It also removes anything that other peers write to the document before they learn of it. The command is safe to repeat.",
-  "With --json: {name, was, archive{url, objects}, peers[{peerId, name, url, state}], backups[], removedFile, formerNames[], renamedTo[]}. Exit code 1: the document never existed, too few peers confirmed it within 10 s, or a backup or another program kept the database busy for two minutes. In the last case the erasure completes when the reader finishes.",
+  "With --json: {name, was, archive{url, objects}, store, peers[{peerId, name, url, state}], backups[], removedFile, formerNames[], renamedTo[]}. Exit code 1: the document never existed, too few peers confirmed it within 10 s, or a backup or another program kept the database busy for two minutes. In the last case the erasure completes when the reader finishes.",
   examples("yarrow erase notes/private --data ./a"),
 ];
 
@@ -64,7 +64,7 @@ async function erase(name: string, options: EraseOptions): Promise<ExitCode> {
 
 function describe(
   name: string,
-  { was, archive, peers, backups, removedFile, formerNames, renamedTo }: Report,
+  { was, archive, store, peers, backups, removedFile, formerNames, renamedTo }: Report,
 ): string[] {
   const told = peers.filter(({ state }) => state === "told");
   const away = peers.filter(({ state }) => state !== "told").map(describePeer);
@@ -76,6 +76,7 @@ function describe(
     ...formerNames.map((former) => `erased its history under its former name ${printable(former)}`),
     ...renamedTo.map((current) => `not erased: it was renamed, and still exists as ${printable(current)}`),
     ...(archive === null ? [] : [describeArchive(archive)]),
+    ...(store ? ["pending: the application's database may contain it until this peer has its store hook again"] : []),
     ...(told.length > 0
       ? [`${count(told.length, "linked peer")} ${told.length === 1 ? "erases" : "erase"} it, too`]
       : []),

@@ -10,12 +10,14 @@ import type { Kernel } from "./kernel.ts";
 
 export interface ErasureReportParts extends Pick<Kernel, "store" | "writer"> {
   readonly erasures: Erasures;
+  /** Whether this start lacks the `store` hook of its data folder. */
+  readonly lacksStoreHook: boolean;
   readonly links: () => readonly LinkStatus[];
 }
 
 /** Waits until an erased document has left the files and the archive. It also accepts hidden names. */
 export async function finishErasure(
-  { store, writer, erasures, links }: ErasureReportParts,
+  { store, writer, erasures, links, lacksStoreHook }: ErasureReportParts,
   name: string,
   { copies, signal, timeoutMs }: NonNullable<Parameters<Peer["erase"]>[1]>,
 ): Promise<Omit<EraseReport, "was">> {
@@ -30,6 +32,7 @@ export async function finishErasure(
   ]);
   return {
     archive,
+    ...(lacksStoreHook && { store: "pending" }),
     peers: links().map(describeReach),
     backups: [...new Set([...listKeptByOperator(store.folder), ...holding])].sort(),
     formerNames: [...new Set(former.map((place) => place.name))].sort(),

@@ -72,6 +72,8 @@ export interface Sources extends HostSources {
   readonly enter: (operation: Operation, name: string) => void;
   /** Errors: YARROW_PEER_BUSY if the operation needs documents that the initial sync has yet to bring. */
   readonly assertSynced: (operation: Operation) => void;
+  /** Why a client's request is refused because this start lacks the folder's rules or its `load` hook. */
+  readonly missingProtection: (name: string | undefined, isWrite: boolean) => string | undefined;
 }
 
 /** The features of `peer/features.ts` that have routes. */

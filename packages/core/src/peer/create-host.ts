@@ -50,10 +50,11 @@ export async function openHost(given: PeerOptions, checked: CheckedOptions, open
   const options = withStoredAdmission(checked, Object.keys(given.spaces ?? {}));
   const { folder, log, archive } = options;
   const process = { options, clusterName: given.cluster, open, isRunning: false };
-  const plans = planSpaces(given.spaces as SpaceList, process);
+  const plans = planSpaces(given.spaces === undefined ? {} : given.spaces, process);
   const isInvitedToSpace = options.join !== undefined && plans.has(lastSegment(options.join.address));
   const isInvitedToRoot = options.join !== undefined && !isInvitedToSpace;
-  const hasRoot = Boolean(given.keepUnlisted) || (hasReplica(folder) && (isInvitedToRoot || !isEmptySet(folder)));
+  const keepsUnlisted = Boolean(given.keepUnlisted) || given.spaces === undefined;
+  const hasRoot = keepsUnlisted || (hasReplica(folder) && (isInvitedToRoot || !isEmptySet(folder)));
   if (isInvitedToRoot && !hasRoot)
     throw invalid(`the invitation is for ${options.join.address}, which names none of the listed spaces`);
   // A bad URL would otherwise fail in every space, forever.

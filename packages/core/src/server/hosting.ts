@@ -57,8 +57,6 @@ export interface PeerBackend extends Backend {
   readonly lacksSpace: () => boolean;
   /** Whether a document with this name has ever existed. */
   readonly isKnown: (name: string) => boolean;
-  /** The first existing document with this prefix, even a hidden one. */
-  readonly firstStored: (prefix: string) => string | undefined;
   /** This and `finishErasure` also accept hidden names. */
   readonly erasures: Pick<Erasures, "erase" | "read" | "adopt">;
   /** With the `load` hook: an erasure that also covers a name that was never loaded, and settles the row. */

@@ -256,3 +256,15 @@ it("[MOV1402] the old set's revocations hold at a peer that has only the space, 
   await settle(again);
   expect(again.space("shop").status().root).toBe(root);
 });
+
+it("[MOV1401] a start without the spaces setting does not serve the old copies either, unless it is isolated", async () => {
+  const { data, host, copy } = await startUnsplit({ "shop/a": "old", outside: "kept" }, WITH_LOGIN);
+  await host.setSpaces({ shop: {} });
+  await copy();
+  await host.close();
+  const again = await startPeer({ data, authorize: anyUser });
+  expect((await ask(again.url, "GET", "/documents/shop/a")).json).toMatchObject({ code: "YARROW_SPACE_UNKNOWN" });
+  expect(await read(again, "outside")).toBe(200);
+  await again.close();
+  expect(await textOf(await startPeer({ data, apart: true }), "shop/a")).toBe("old");
+});

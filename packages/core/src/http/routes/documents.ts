@@ -202,7 +202,7 @@ export const documentRoutes = {
           objects: z
             .number()
             .nullable()
-            .describe("Null if the archive is unreachable. The document is erased there once it is back."),
+            .describe("Null if the archive is unreachable or missing. The document is erased there once it is back."),
         })
         .nullable()
         .describe("This peer's archive, and how many of its objects contained the document."),
@@ -219,6 +219,10 @@ export const documentRoutes = {
       backups: list(z.string()).describe(
         "Known backups that may still contain the document. Only operators see locations.",
       ),
+      store: z
+        .enum(["pending"])
+        .describe("Set if this start lacks its `store` hook, so that the application may still have the document.")
+        .optional(),
       removedFile: z.string().describe("The old file of a repair, if this erasure has removed one.").optional(),
       formerNames: list(z.string()).describe(
         "The document's names before it was renamed. Their history is erased too.",
@@ -233,6 +237,7 @@ export const documentRoutes = {
       return {
         was,
         backups,
+        ...(report.store && { store: report.store }),
         ...(report.removedFile && { removedFile: caller.user === undefined ? report.removedFile : HIDDEN }),
         formerNames: await readableNames(context, report.formerNames),
         renamedTo: await readableNames(context, report.renamedTo),

@@ -1,7 +1,7 @@
 /**
  * A checksummed copy of the values in `meta` that no other peer can supply. Without them a repaired peer would get a new
  * id, a follower would become a writer, the checks of origin, access and isolation would be off, and lost author
- * records could not be written again. Only a repair uses the values.
+ * records could not be written again. A repair uses the values, and so does a process with spaces before it opens any.
  *
  * The copy also names the peer's last start. If the database has a later one, that start has written no copy,
  * and this one may be outdated.
@@ -10,13 +10,15 @@ import path from "node:path";
 import { removeSync } from "../../base/files/held-files.ts";
 import { replaceFile } from "../../base/files/private-file.ts";
 import { readOrEmpty } from "../../base/files/read-or-empty.ts";
+import { SETTING_KEYS } from "../metadata/settings-rows.ts";
 import { textSeed } from "./checksum.ts";
 import type { Connection } from "../connections/connection.ts";
 
 export const META_COPY_FILE = "meta-copy";
-/** A copy may lack these although the table has them, because not every writer of the copy knows them. */
-const SETTING_KEYS = ["authors", "history_ms", "login"];
-/** The absence of any other key has a meaning too. */
+/**
+ * A copy may lack a setting although the table has it, because not every writer of the copy knows them all. The absence
+ * of any other key has a meaning too.
+ */
 export const COPIED_KEYS = [
   ...SETTING_KEYS,
   "cluster_id",
