@@ -3,6 +3,7 @@
  * committed. Performing them in order is therefore enough to never expose anything that is not durable.
  */
 import type { Incarnation, PeerId, ProcessId, Role, YarrowErrorCode, ClusterId } from "@yarrow/protocol";
+import type { LateDeletions } from "./document/edits/late-deletions.ts";
 import type { AwaitedState } from "./copies/account.ts";
 import type { DocumentSize } from "./catalog/entry.ts";
 import type { LinkId, RequestId, SubscriberId, WorkId } from "./event.ts";
@@ -398,8 +399,8 @@ export type Fact =
       readonly isLive: boolean;
       readonly isProven?: boolean;
     }
-  /** A returning client may have deleted text in a block that was removed meanwhile. `update` has all its deletions. */
-  | { readonly kind: "late-deletions"; readonly name: string; readonly user: string; readonly update: Uint8Array }
+  /** A returning client may have deleted a block, or text in it, that was removed here meanwhile. */
+  | ({ readonly kind: "late-deletions"; readonly name: string; readonly user: string } & LateDeletions)
   | { readonly kind: "store-full" }
   | { readonly kind: "store-recovered" }
   | { readonly kind: "link-up"; readonly link: LinkId; readonly peerId: PeerId; readonly url: string | undefined }

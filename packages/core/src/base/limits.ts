@@ -224,7 +224,7 @@ export const KEPT_CACHE_BYTES = 96 * KIB;
 /** When a job has run for this long, the waiting jobs of other spaces get another worker thread. */
 export const WORK_LONG_MS = 250;
 /** A task is small up to this size of its document and its arguments. It then waits for no larger one. */
-export const WORK_SMALL_BYTES_MAX = 128 * KIB;
+export const WORK_SMALL_BYTES_MAX = 256 * KIB;
 /** Small tasks that go to a worker thread together, so that their writes also share a commit. */
 export const WORK_BATCH_JOBS_MAX = 32;
 /** A task whose arguments are larger than this goes to the thread alone. */

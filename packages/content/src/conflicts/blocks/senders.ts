@@ -19,9 +19,9 @@ export interface Sender extends SenderClocks {
   readonly alsoDeleted: (ids: IdSet) => IdSet;
 }
 
-export function senderOfState({ update, user, clocks }: SentDeletions): Sender[] {
+export function senderOfState({ update, user, clocks }: SentDeletions): Sender {
   const { ds } = Y.decodeUpdate(update);
-  return clocks === undefined ? [] : [{ ...clocks, kind: "tab", user, alsoDeleted: (ids) => intersection(ids, ds) }];
+  return { ...clocks, kind: "tab", user, alsoDeleted: (ids) => intersection(ids, ds) };
 }
 
 /** The senders of the new updates from an outage, unless the document has no blocks. */

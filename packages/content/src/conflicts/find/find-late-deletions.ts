@@ -27,7 +27,7 @@ export interface SentDeletions {
   /** Its deletions that this peer had too. */
   readonly update: Uint8Array;
   readonly user: string;
-  readonly clocks?: SenderClocks;
+  readonly clocks: SenderClocks;
 }
 
 export interface SenderClocks {

@@ -30,10 +30,7 @@ export class ReturnedClients {
   }
 
   #set(name: string, all: readonly SentDeletions[]): void {
-    const bytes = all.reduce(
-      (sum, { update, clocks }) => sum + update.length + CLOCK_BYTES * (clocks?.lacked.size ?? 0),
-      0,
-    );
+    const bytes = all.reduce((sum, { update, clocks }) => sum + update.length + CLOCK_BYTES * clocks.lacked.size, 0);
     this.#entries.set(name, all, bytes);
   }
 }

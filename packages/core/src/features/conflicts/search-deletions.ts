@@ -24,8 +24,8 @@ export function searchDeletions(
 ): Recording {
   const place = { name, incarnation: incarnationOf(store, name) };
   if (!isAlive(place.incarnation)) return { writes: [] };
-  const tabs = sent.flatMap(senderOfState).filter((sender) => hasDeletedToo(store, place, sender));
-  if (sent.length > 0 && tabs.length === 0 && sent.every(({ clocks }) => clocks !== undefined)) return { writes: [] };
+  const tabs = sent.map(senderOfState).filter((sender) => hasDeletedToo(store, place, sender));
+  if (sent.length > 0 && tabs.length === 0) return { writes: [] };
   const replay = new Replay([], schema, () => false);
   replay.applyAll(readWholeLog(store, place));
   const isNew = (row: Row): boolean => (row as StoredRow).sequence > after;

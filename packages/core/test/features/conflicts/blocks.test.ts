@@ -3,8 +3,9 @@ import { FULL, shown, type, written } from "@yarrow/content/test/editor.ts";
 import { pageOf, perform } from "@yarrow/content/test/pages.ts";
 import { LONG, seeds } from "@yarrow/testing/rounds";
 import { describe, expect, it } from "vitest";
-import { settle, startLine } from "../../peers.ts";
-import { contentOf, cut, edit, heal } from "./outage.ts";
+import * as Y from "yjs";
+import { settle, startLine, startPeer } from "../../peers.ts";
+import { contentOf, cut, edit, heal, offlineUser } from "./outage.ts";
 
 const [FIRST, ORDER, LAST] = ["Check the pulse.", "Give 10 mg tonight.", "Call the doctor."];
 const page = (...blocks) => blocks.join("\n\n");
@@ -25,6 +26,18 @@ async function editInSteps(peer, name, change, principal = "") {
 
 /** Each way creates the pages, lets Ann and Bob make their edits during an outage, and resolves to the peers. */
 const WAYS = {
+  async tab(pages) {
+    const peer = await startPeer();
+    for (const { name, create, ann, bob } of pages) {
+      await editInSteps(peer, name, create);
+      const { doc } = await offlineUser(peer, name);
+      await editInSteps(peer, name, ann, "ann");
+      bob(doc);
+      await peer.importUpdate(name, Y.encodeStateAsUpdate(doc), { principal: "bob" });
+    }
+    await settle(peer);
+    return [peer];
+  },
   async link(pages) {
     const peers = await startLine(2);
     for (const { name, create } of pages) await editInSteps(peers[0], name, create);
