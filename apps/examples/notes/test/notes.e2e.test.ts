@@ -371,6 +371,7 @@ test.for(["browser", "both", "down"] as const)(
     await ben.append("0");
     await release();
     for (const user of [ann, ben]) await soon(() => conflictOf(user)).toMatch(/^Two people changed one word.*Ann: 105/);
+    expect(await conflictOf(ann)).toContain("Ben: 100");
     await press(ann, "Ben: 100");
     for (const user of [ann, ben])
       await soon(async () => [await user.text(), await conflictOf(user)]).toEqual(["Give 100", ""]);

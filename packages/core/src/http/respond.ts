@@ -197,17 +197,10 @@ async function prepare(
   const caller = await admit(access, request, route, scope);
   if (route.isForOperators && guard.isPublic) throw guard.refuse("operate");
   const { sources, replica, handle } = await availableTarget(api, guard, route, scope, spaces);
-  const assertProtected = protectionCheck(guard.isPublic ? replica : undefined, route, request);
+  const { assertProtected, demand, check } = rightsOf(access, guard.isPublic ? replica : undefined, route, request);
   assertProtected(route.right, scope);
   if (guard.isPublic && replica !== undefined) identify(request, replica.identityOf(caller.user), headers);
   const { query, wait } = readParameters(route, known, request);
-  const traits = { isRead: route.isRead };
-  const ask = (how: "demand" | "check") => async (right: Right, of: Scope) => {
-    const admitted = await access[how](request, right, of, traits);
-    assertProtected(right, of);
-    return admitted;
-  };
-  const demand = ask("demand");
   if (wait !== undefined) await waitForWrite(sources.peer, { name: name ?? "", demand, signal }, wait);
   // This comes before the body, so that a slow application does not keep uploads in memory.
   if (name !== undefined && replica !== undefined)
@@ -246,7 +239,7 @@ async function prepare(
       activity?.sent(actor, bytes);
     },
     demand,
-    check: ask("check"),
+    check,
     countBytes,
     principal,
     by: actorOf(caller, principal),
@@ -258,15 +251,22 @@ async function prepare(
   return { context, handle, countSent: (bytes) => activity?.sent(actor, bytes) };
 }
 
-/** Returns a check of each right that a client's request uses. A revocation must work whatever the peer lacks. */
-function protectionCheck(replica: Sources | undefined, route: Route, request: HttpRequest) {
+/** The checks of each right that a request uses. Only a client's request has a `replica`, whose protections it needs. */
+function rightsOf(access: Exchange["access"], replica: Sources | undefined, route: Route, request: HttpRequest) {
   const operation = OPERATION_OF.get(route)!;
-  return (right: Right, { name }: Scope): void => {
+  const assertProtected = (right: Right, { name }: Scope): void => {
+    // A revocation must work whatever the peer lacks.
     if (replica === undefined || operation === OPERATIONS.revoke) return;
     const writes = operation.writes === true || (isWrite(route, request) && includes(right, "write"));
     const reason = replica.missingProtection(name, writes);
     if (reason !== undefined) throw new HttpError(503, reason, { "retry-after": "30" });
   };
+  const ask = (how: "demand" | "check") => async (right: Right, of: Scope) => {
+    const admitted = await access[how](request, right, of, { isRead: route.isRead });
+    assertProtected(right, of);
+    return admitted;
+  };
+  return { assertProtected, demand: ask("demand"), check: ask("check") };
 }
 
 /** Names the caller in the reply, and refuses another user's work. That is a 401, because another token can help. */

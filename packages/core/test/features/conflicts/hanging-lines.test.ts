@@ -103,7 +103,7 @@ async function start(connect) {
   };
 }
 
-async function hangBothWays(connect) {
+async function expectHeldEditsListed(connect) {
   const { wire, open, has, conflicts } = await start(connect);
   const [word, same, moved, removed, apart] = await Promise.all(
     ["word", "same", "moved", "removed", "apart"].map(open),
@@ -133,13 +133,15 @@ async function hangBothWays(connect) {
 }
 
 it.for(Object.keys(CLIENTS))("[CNF1000] [CNF1001] [CNF1003] the held keystrokes of %s are one side", (kind) =>
-  hangBothWays(CLIENTS[kind]),
+  expectHeldEditsListed(CLIENTS[kind]),
 );
 
 describe("over HTTP", () => {
   useTransport("http");
 
-  it("[CNF1001] Yarrow's client says what it has applied", LONG, () => hangBothWays(CLIENTS["Yarrow's client"]));
+  it("[CNF1001] Yarrow's client says what it has applied", LONG, () =>
+    expectHeldEditsListed(CLIENTS["Yarrow's client"]),
+  );
 });
 
 it.for(["Yarrow's client", "y-websocket"])(
