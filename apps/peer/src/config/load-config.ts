@@ -64,7 +64,8 @@ interface Findings {
 function unmetDependencies(given: Settings): string[] {
   const needing = (keys: readonly ConfigKey[], needed: ConfigKey, what: string): string[] => {
     if (given[needed] !== undefined && given[needed] !== "none") return [];
-    return keys.filter((key) => given[key] !== undefined).map((key) => `${key} needs ${needed}: ${what}`);
+    const remedy = given[needed] === "none" ? `${what}; with none, remove it` : what;
+    return keys.filter((key) => given[key] !== undefined).map((key) => `${key} needs ${needed}: ${remedy}`);
   };
   return [
     ...needing(["backup-every", "backup-keep", "backup-rate"], "backup-dir", "the folder to write to"),
