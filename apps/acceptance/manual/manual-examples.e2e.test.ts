@@ -145,6 +145,7 @@ test("[BLK20] a schema or a record's type checks patches, where and sort, withou
     for (const { issues } of [...orders.state.invalid, ...hook.invalid]) issues[0]?.message.trim();
     if (hooked.value) await hooked.patch({ tags: [...hooked.stored.tags, hooked.value.buyer] });
     const inferred: Collection<Order> = collection(client, "orders/", { sort: "customer" });
+    const plain: ReturnType<typeof collection> = collection(client, "orders/");
     collection(client, "orders/", { where: { [text]: text }, sort: text });
     collection<any>(client, "orders/", { where: { any: 1 }, sort: text });
     peer.records<object>({ where: { any: 1 }, sort: text });

@@ -10,12 +10,6 @@ import type { ClientInternals } from "./document/internals.ts";
 export type * from "./collection/api.ts";
 export type { RecordSort, RecordWhere } from "./wire/record-types.ts";
 
-/** With a `schema`, `records` has its results, and `invalid` has the records that do not fit it. */
-export function collection<Stored, Value>(
-  client: Client,
-  prefix: string,
-  options: SchemaOption<Stored, Value> & CollectionOptions<NoInfer<Stored>>,
-): Collection<Stored, CheckedState<Stored, Value>>;
 /**
  * Follows the documents whose names start with `prefix`, or with `where` those that match. Each call needs its own
  * `close()`. Errors: closed, config, invalid.
@@ -23,8 +17,16 @@ export function collection<Stored, Value>(
 export function collection<Value = Record<string, unknown>>(
   client: Client,
   prefix: string,
-  options?: CollectionOptions<NoInfer<Value>>,
+  options?: CollectionOptions<NoInfer<Value>> & { readonly schema?: undefined },
 ): Collection<Value>;
+/** With a `schema`, `records` has its results, and `invalid` has the records that do not fit it. */
+export function collection<Stored, Value>(
+  client: Client,
+  prefix: string,
+  options: SchemaOption<Stored, Value> & CollectionOptions<NoInfer<Stored>>,
+): Collection<Stored, CheckedState<Stored, Value>>;
+/** No call uses this signature. `ReturnType` reads the last one, and the compiler explains errors by the last with options. */
+export function collection<Value = Record<string, unknown>>(client: Client, prefix: string): Collection<Value>;
 export function collection(client: Client, prefix: string, options?: unknown): Collection<unknown> {
   return openList(client as ClientInternals, queryOf(prefix, options));
 }

@@ -163,12 +163,6 @@ export function usePresence<Value = Record<string, unknown>>(
   return useSyncExternalStore(subscribe, read, read) as UsePresence<Value>;
 }
 
-/** With a `schema`, `invalid` has the records that do not fit it. The hook keeps its first schema until its query changes. */
-export function useCollection<Stored, Value>(
-  client: Client | null | undefined,
-  prefix: string,
-  options: SchemaOption<Stored, Value> & CollectionOptions<NoInfer<Stored>>,
-): UseCheckedCollection<Stored, Value>;
 /**
  * Keeps a collection open while the component is mounted. Its functions keep their identity between renders, and the
  * options need not. With invalid options, it is `refused` and has the `error`.
@@ -176,7 +170,18 @@ export function useCollection<Stored, Value>(
 export function useCollection<Value = Record<string, unknown>>(
   client: Client | null | undefined,
   prefix: string,
-  options?: CollectionOptions<NoInfer<Value>>,
+  options?: CollectionOptions<NoInfer<Value>> & { readonly schema?: undefined },
+): UseCollection<Value>;
+/** With a `schema`, `invalid` has the records that do not fit it. The hook keeps its first schema until its query changes. */
+export function useCollection<Stored, Value>(
+  client: Client | null | undefined,
+  prefix: string,
+  options: SchemaOption<Stored, Value> & CollectionOptions<NoInfer<Stored>>,
+): UseCheckedCollection<Stored, Value>;
+/** No call uses this signature. `ReturnType` reads the last one, and the compiler explains errors by the last with options. */
+export function useCollection<Value = Record<string, unknown>>(
+  client: Client | null | undefined,
+  prefix: string,
 ): UseCollection<Value>;
 export function useCollection(
   client: Client | null | undefined,

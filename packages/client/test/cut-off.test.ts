@@ -68,6 +68,21 @@ it("[COL1502] a site whose link hangs is cut off, and knows since when after a r
   await expect.poll(() => cutOffSince(again)).toBe(since);
 });
 
+it("[COL1502] a site is cut off since its link has ended, and not at once", async () => {
+  const office = await startPeer(SITE);
+  const { peer, wire } = await startBehind(office);
+  const linkedAt = Date.now();
+  await until(() => Date.now() - linkedAt > 2 * PING_MS);
+  const writtenAt = Date.now();
+  await put(office, "pumps/1", { n: 1 });
+  await settle(office, peer);
+  wire.cut();
+  await expect.poll(() => cutOffSince(peer)).toBeDefined();
+  const since = await cutOffSince(peer);
+  expect(since).toBeGreaterThan(writtenAt - PING_MS);
+  expect(Date.now() - since).toBeGreaterThan(PING_MS);
+});
+
 it("[COL1502] a follower hears a writer through another follower, and a writer does not miss its followers", async () => {
   const data = temporaryFolder();
   const office = await startPeer({ ...SITE, data });

@@ -55,5 +55,5 @@ export class CutOff {
 
 /** 0 for a link to a follower. An idle metered link counts as heard. */
 function writerHeardAt(link: Link, now: number): number {
-  return link.hello?.role === "writer" ? Math.min(now, link.silentSince) : 0;
+  return link.announced?.role === "writer" ? Math.min(now, link.silentSince) : 0;
 }
