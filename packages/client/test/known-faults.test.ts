@@ -3,7 +3,9 @@
  * row then, and turn the assertion around.
  */
 import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, it } from "vitest";
+import { restoreBackup } from "@yarrow/core/src/backup/offline.ts";
 import {
   contentOf,
   cut,
@@ -14,12 +16,15 @@ import {
   split,
 } from "@yarrow/core/test/features/conflicts/outage.ts";
 import { patch, startClinics } from "@yarrow/core/test/features/moves/clinics.ts";
+import { startPeer, temporaryFolder, until } from "@yarrow/core/test/peers.ts";
+import { Wire, openConnected } from "./clients.ts";
 import { stored } from "./collection/collections.ts";
 import { FAULT_SCENES } from "./simulation/fault-scenes.ts";
 
 /** The faults without a scene in the simulation, each with the file and the title of its test. */
 const FAULT_TESTS = {
   "A late removal in moved content": ["known-faults.test.ts", "† a removed block stays"],
+  "A deletion soon after a restore": ["known-faults.test.ts", "† a deleted note returns"],
   "One conflict that two disconnected sites restore": ["known-faults.test.ts", "† two sites restore one sale twice"],
   "An edit while another tab removes the offline copy": ["document/removal-race.test.ts", "† a last edit is lost"],
   "A [move between spaces](documents.md#late-changes)": [
@@ -39,13 +44,50 @@ it("[COL362] every known fault has a scene or a test, and every such scene or te
     expect(read(file)).toMatch(new RegExp(`${title}.*",\\s+(LONG|async)`));
 });
 
-it("† a removed block stays if another site has restyled it", async () => {
+it("a removed block is listed if another site has restyled it", async () => {
   const peers = await split();
   await edit(peers[0], removeRoof, { principal: "ann" });
   await edit(peers[1], roofAsHeading, { principal: "bob" });
   await heal(peers);
-  expect(await contentOf(peers[0])).toContain("## The roof needs a repair.");
+  expect(await peers[0].conflicts({ name: "a" })).toMatchObject([{ by: "ann", current: "The roof needs a repair." }]);
+});
+
+it("† a removed block stays if another site has restyled it and rewritten most of it", async () => {
+  const peers = await split();
+  await edit(peers[0], removeRoof, { principal: "ann" });
+  await edit(peers[1], roofAsHeading, { principal: "bob" });
+  await edit(peers[1], rewriteRoof, { principal: "bob" });
+  await heal(peers);
+  expect(await contentOf(peers[0])).toContain("## The tiles arrive on Monday");
   expect(await peers[0].conflicts({ name: "a" })).toEqual([]);
+});
+
+function rewriteRoof(doc) {
+  const text = doc.getXmlFragment("default").get(1).get(0);
+  text.delete(4, text.length - 4);
+  text.insert(4, "tiles arrive on Monday");
+}
+
+it("† a deleted note returns if a restored office has had it only from a tab", async () => {
+  const [office, shop] = await split(2, { discovery: false });
+  const folder = temporaryFolder();
+  await office.backup(join(folder, "backup"));
+  await office.close();
+  await shop.write("note", "old", { format: "text" });
+  await shop.delete("note");
+  await shop.write("note", "new", { format: "text" });
+  await restoreBackup(join(folder, "backup"), join(folder, "data"));
+  const settings = { cluster: "test", discovery: false, listen: new URL(office.url).host };
+  const restored = await startPeer({ ...settings, data: join(folder, "data") });
+
+  const wire = await Wire.to(shop);
+  const note = await openConnected({ peers: [wire.url, restored.url] });
+  wire.cut();
+  await until(() => restored.documents({ prefix: "note" }).length > 0);
+  note.close();
+  await restored.delete("note");
+  await heal([restored, shop]);
+  expect(await restored.read("note", { format: "text" })).toMatchObject({ content: "new" });
 });
 
 it("† two sites restore one sale twice", async () => {

@@ -2,6 +2,7 @@
 import * as read from "./decode-fields.ts";
 import type { Encoder } from "./encode-fields.ts";
 import { list, maybe, raw, text, uint } from "./encode-fields.ts";
+import { YarrowError } from "./error.ts";
 import type { PeerId } from "./ids.ts";
 import { APP_VERSION_BYTES_MAX, HEALTH_PROBLEMS_MAX, HEALTH_WORD_BYTES_MAX, PEER_NAME_LENGTH_MAX } from "./limits.ts";
 import type { Reader } from "./reader.ts";
@@ -91,6 +92,16 @@ function decodeReport(reader: Reader): HealthReport {
     freePercent: read.maybe(reader),
     repairs: reader.varUint(),
     quarantined: reader.varUint(),
-    ...(reader.remaining > 0 && { appVersion: reader.text(APP_VERSION_BYTES_MAX) }),
+    ...decodeAppVersion(reader),
   };
+}
+
+/** It is for display only, so anything that is not such text is ignored. A later field must follow an empty one. */
+function decodeAppVersion(reader: Reader): Pick<HealthReport, "appVersion"> {
+  try {
+    return reader.remaining > 0 ? { appVersion: reader.text(APP_VERSION_BYTES_MAX) } : {};
+  } catch (error) {
+    if (error instanceof YarrowError) return {};
+    throw error;
+  }
 }

@@ -16,7 +16,7 @@ const OTHERS = {
   "its events wait in the data folder": "webhook webhook-prefix webhook-group webhook-debounce",
   "it describes content, and guards none": "editor-schema store-content index folded-index query",
   "it concerns load, routes or names": `max-sessions user-sessions user-documents user-bytes backup-rate peer advertise
-    discovery metered compression catch-up failover-when-full name log-level`,
+    discovery metered compression catch-up failover-when-full name app-version log-level`,
 };
 
 it("[STO1304] every setting is a protection, or has a reason why it is none", () => {

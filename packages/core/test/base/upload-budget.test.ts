@@ -8,6 +8,7 @@ import { performance } from "../../src/base/time/performance.ts";
 import { UPLOAD_STALL_MS, UPLOAD_WAIT_MS, UploadBudget, uploads } from "../../src/base/memory/upload-budget.ts";
 import { Multiplexer } from "@yarrow/client/src/wire/multiplexer.ts";
 import { Channel } from "../../src/sessions/channel.ts";
+import { Probes } from "../../src/sessions/probes.ts";
 import { write } from "../archive/archived.ts";
 import { startPeer, until } from "../peers.ts";
 import { slowDisk } from "../store/slow-disk.ts";
@@ -202,6 +203,8 @@ describe("a peer whose upload budget is full", () => {
         (bytes) => written.push(Buffer.from(bytes)),
         () => undefined,
       ),
+      { bytesRead: 0 },
+      new Probes(),
     );
     const closed = once(channel, "close");
     for (let part = 0; part < 3; part++) channel.receive(new Uint8Array(32 * KIB), false);
