@@ -26,6 +26,7 @@ declare global {
   const peer: core.Peer;
   const client: ReturnType<typeof connect>;
   const note: ReturnType<typeof client.open>;
+  const Order: import("zod").ZodType<any, any>;
 }`;
 const UNDECLARED_NAME = /error TS(?:2304|2552|18004):/;
 /** A library that this repository does not install, or a file of the reader's application. */
