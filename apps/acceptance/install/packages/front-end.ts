@@ -73,10 +73,9 @@ export async function useInFrontEnd(folder: string, tarball: string): Promise<vo
   await install(folder, tarball);
   await scanOffline(folder);
   await build(folder);
-  const [script = ""] = globSync(join(folder, "dist/assets/*.js"));
   const site = createServer(({ url = "" }, response) => {
-    const [type, file] = url.endsWith(".js") ? ["javascript", script] : ["html", join(folder, "dist/index.html")];
-    response.setHeader("content-type", `text/${type}`).end(readFileSync(file));
+    const [type, file] = url.endsWith(".js") ? ["javascript", url] : ["html", "index.html"];
+    response.setHeader("content-type", `text/${type}`).end(readFileSync(join(folder, "dist", file)));
   });
   await once(site.listen(0, "127.0.0.1"), "listening");
   const origin = `http://127.0.0.1:${(site.unref().address() as AddressInfo).port}`;
