@@ -238,7 +238,7 @@ export const PROBLEMS = {
     isWarning: true,
     title: "A member of the cluster stays unreachable",
     remedy:
-      "Start that peer or repair the network. If it was removed for good, remove it from `--peer`, and run `yarrow link forget PEER`.",
+      "Start that peer or repair the network. If it was removed permanently, remove it from `--peer`, and run `yarrow link forget PEER`.",
   },
   /** Edits to a deleted or renamed document exist only in this peer's history so far. */
   unsaved: {

@@ -13,7 +13,7 @@ export function reportOverdueCopies(fact: Fact, policy: CopiesPolicy, problems: 
   if (!fact.isOverdue) return problems.end("copies");
   const where = `${policy.copies} other ${policy.copies === 1 ? "peer" : "peers"}`;
   const remedy = policy.isAutomatic
-    ? "this peer is ephemeral, so bring back its writer, run `yarrow link forget PEER` if that has left for good, " +
+    ? "this peer is ephemeral, so bring back its writer, run `yarrow link forget PEER` if the writer was removed permanently, " +
       "or set copies to 0 (--copies 0) and risk losing writes with its disk"
     : "bring back the missing peers, or lower copies (--copies)";
   problems.report("copies", `a write has not reached ${where} within ${policy.timeoutMs} ms; ${remedy}`);

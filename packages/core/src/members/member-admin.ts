@@ -122,5 +122,5 @@ function describeUnreachable(peers: UnreachablePeers, { label }: PeerNames): str
       ({ peerId, url, seenMs }) => `${label(peerId)} (${url ?? "no address"}) since ${new Date(seenMs).toISOString()}`,
     );
   const more = peers.length > NAMED_MAX ? ` and ${peers.length - NAMED_MAX} more` : "";
-  return `no link with ${named.join(", ")}${more}; if a peer was removed for good, remove it from --peer, and run \`yarrow link forget PEER\``;
+  return `no link with ${named.join(", ")}${more}; if a peer was removed permanently, remove it from --peer, and run \`yarrow link forget PEER\``;
 }

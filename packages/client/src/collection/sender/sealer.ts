@@ -59,7 +59,8 @@ export class Sealer {
   async offer(planned: readonly Step[]): Promise<Step[]> {
     const { rows, queue, offline } = this.#context;
     const names = planned.filter(({ sealed }) => sealed).map(({ name }) => name);
-    // The stored write lets the name's saved calls leave the queue. Without a base, it cannot stand in for their row.
+    // Storing a write removes the name's saved calls from the queue. A write without a base does not contain their
+    // changes, so their row must be stored first.
     if (planned.some(({ name, calls }) => rows.isUnsecured(name) && !calls[0]?.base)) await offline!.rows.flush();
     for (const { name, sealed } of planned) if (sealed) queue.step(name, offer(sealed, queue.page));
     if (!offline || !names.length) return [...planned];
