@@ -49,7 +49,8 @@ export class Moves {
     this.sources = new Int32Array(now.text.length).fill(NOWHERE);
     this.survivors = this.targets.slice();
     this.#matchUnchanged();
-    const [left, right] = [freeTokens(old, this.targets), freeTokens(now, this.sources)];
+    const left = freeTokens(old, this.targets);
+    const right = freeTokens(now, this.sources);
     const add = (from: number, to: number): void => {
       for (let at = 0; at < left.lengths[from]!; at++) this.#add(left.starts[from]! + at, right.starts[to]! + at);
     };
