@@ -88,6 +88,74 @@ test("[COL1501] both versions keep working at an office, a cut-off site and an o
   await tab.saved();
 });
 
+/** The first version is at the shop, and the second at the office. */
+async function startBothVersions() {
+  const peers = await startLine(2, { authorize });
+  const [office, shop] = peers;
+  await put(office, "orders/1", ORDER);
+  await settle(...peers);
+  const till = collection(clientOf(shop), "orders/", { schema: FIRST });
+  const second = secondVersion(office);
+  await until(() => till.state.loaded && second.orders.state.loaded);
+  return { peers, office, till, ...second };
+}
+
+async function shownOrListed(peer, field) {
+  const listed = (await peer.conflicts({ name: "orders/1" })).map(({ value }) => value);
+  return new Set([(await stored(peer, "orders/1"))[field], ...listed]);
+}
+
+test("[COL1501] the later of two writes stays, whichever version makes it", async () => {
+  const { office, till, orders, setBuyer } = await startBothVersions();
+  await setBuyer(find(orders, "orders/1"), "Bob");
+  await until(() => find(till, "orders/1").value.customer === "Bob");
+  await till.patch("orders/1", { customer: "Cyd" });
+  await expect.poll(() => find(orders, "orders/1").value.buyer).toBe("Cyd");
+  await setBuyer(find(orders, "orders/1"), "Dee");
+  await expect.poll(() => find(till, "orders/1").value.customer).toBe("Dee");
+  expect(await office.conflicts()).toEqual([]);
+});
+
+test("[COL1501] both values stay if two versions change a renamed and a split field at disconnected sites", async () => {
+  const { peers, office, till, orders, setBuyer, setTown } = await startBothVersions();
+  await cut(peers);
+  await till.patch("orders/1", { customer: "Bob", address: "Via Po 2\nRome" });
+  await setBuyer(find(orders, "orders/1"), "Cyd");
+  await setTown(find(orders, "orders/1"), "Milan");
+  await Promise.all([till.saved(), orders.saved()]);
+  await heal(peers);
+  const { customer, address } = await stored(office, "orders/1");
+  const listed = (await office.conflicts()).map(({ value }) => value);
+  expect(new Set([customer, address, ...listed])).toEqual(
+    new Set(["Bob", "Cyd", "Via Po 2\nRome", "Via Roma 1\nMilan"]),
+  );
+});
+
+test("[COL1501] an old device that returns after a newer version's change loses neither value", async () => {
+  const { office, orders, setBuyer } = await startBothVersions();
+  const air = await Wire.to(office);
+  const laptop = collection(clientOf(air), "orders/", { schema: FIRST });
+  await until(() => laptop.state.loaded);
+  air.cut();
+  await laptop.patch("orders/1", { customer: "Bob" });
+  await setBuyer(find(orders, "orders/1"), "Cyd");
+  await orders.saved();
+  air.mode = "up";
+  await laptop.saved();
+  await expect.poll(() => shownOrListed(office, "customer")).toEqual(new Set(["Bob", "Cyd"]));
+});
+
+test("[OPS20] a script that rewrites a record competes with a cut-off site's value, as the guide warns", async () => {
+  const { peers, office, till } = await startBothVersions();
+  await cut(peers);
+  await till.patch("orders/1", { customer: "Bob", currency: "CHF" });
+  await till.saved();
+  await put(office, "orders/1", { customer: null, buyer: "Ann", currency: "EUR" });
+  await heal(peers);
+  expect(await stored(office, "orders/1")).toMatchObject({ customer: "Bob", buyer: "Ann" });
+  expect(await shownOrListed(office, "currency")).toEqual(new Set(["CHF", "EUR"]));
+});
+
 test("[OPS20] undoing a deletion brings back the record's files, and replaces no new record of that name", async () => {
   const peer = await startPeer({ authorize });
   await put(peer, "issues/1", { title: "Leak" });
