@@ -117,6 +117,19 @@ it("[HND25] a data folder is upgraded with its records and settings, and the pre
   expect(await site.records("orders/")).toEqual({ "orders/1": { paid: true }, "orders/2": { paid: false } });
 });
 
+it("[HND25] a site that is cut off rolls back with an export, and keeps its records", async () => {
+  const [upgraded, rolledBack] = await Promise.all([Site.create(cluster), Site.create(cluster)]);
+  const file = join(bench.folder, "rollback.jsonl");
+  await upgraded.start("current");
+  await write(upgraded, { name: "orders/1", value: { paid: true } });
+  await upgraded.yarrow("export", file);
+  await upgraded.stop();
+  await rolledBack.start("previous");
+  await rolledBack.yarrow("import", file);
+  expect(await rolledBack.yarrow("status")).toMatchObject({ version: PREVIOUS.version, problems: [] });
+  expect(await rolledBack.records("orders/")).toEqual({ "orders/1": { paid: true } });
+});
+
 it("[API29] today's command works with a peer of the previous release", async () => {
   expect(VERSION).not.toBe(PREVIOUS.version);
   const site = await Site.create(cluster);
