@@ -137,8 +137,9 @@ class DecodedRecord {
    * All values of a key in the order of Yjs: concurrent ones by ascending client, each followed by those that were written
    * on top of it. The structs of an update come by descending client, so a stack gives that order.
    */
-  #valuesFrom(firsts: readonly Y.Item[]): Y.Item[] | undefined {
+  #valuesFrom(firsts: readonly Y.Item[]): readonly Y.Item[] | undefined {
     if (!areSiblings(firsts, null)) return undefined;
+    if (firsts.length === 1 && !this.#neighbours.has(firsts[0])) return firsts;
     const values: Y.Item[] = [];
     const stack = [...firsts];
     for (let value = stack.pop(); value !== undefined; value = stack.pop()) {

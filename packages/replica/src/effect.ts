@@ -24,7 +24,7 @@ export type Effect =
   | PresenceChanged
   | PresenceLost
   | PresenceWanted
-  | Created
+  | EditedInBulk
   | Deleted
   | Copies
   | Waited
@@ -193,18 +193,18 @@ export interface PresenceWanted {
   readonly name: string;
 }
 
-export interface Created {
-  readonly type: "created";
+export interface EditedInBulk {
+  readonly type: "edited-in-bulk";
   readonly request: RequestId;
-  /** In the order of the event's documents. */
-  readonly creations: readonly Creation[];
-  /** Those that were created, for `await-states`. */
+  /** In the order of the event's edits. */
+  readonly outcomes: readonly BulkOutcome[];
+  /** Those that were committed, for `await-states`. */
   readonly states: readonly AwaitedState[];
 }
 
 /** `declined`: nothing was written, and only an ordinary edit can decide the write. `failed`: its commit failed. */
-export type Creation =
-  | { readonly outcome: "created"; readonly token: Uint8Array }
+export type BulkOutcome =
+  | { readonly outcome: "committed"; readonly token: Uint8Array }
   | { readonly outcome: "declined" }
   | { readonly outcome: "failed"; readonly code: YarrowErrorCode; readonly detail: string };
 

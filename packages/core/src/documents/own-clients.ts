@@ -36,8 +36,6 @@ const MAP_CLIENTS_MAX = 12;
 /** The incarnation, the count, and then each client id with its clock. An array is smaller than a `Map`. */
 type PackedWrites = readonly number[];
 
-const CREATED: PackedWrites = [1, 1];
-
 export class OwnWritesTable {
   readonly #documents: Cache<string, PackedWrites>;
 
@@ -50,19 +48,21 @@ export class OwnWritesTable {
     return packed && unpack(packed);
   }
 
-  /** Counts the edit that has created a name under derived ids. Call it before another edit can read the table. */
-  recordCreation(name: string): void {
-    this.#documents.set(name, CREATED);
+  /** Counts an edit. Call it before another edit can read the table. */
+  note(name: string, incarnation: number, ends: Clocks): PackedWrites {
+    const previous = this.#documents.peek(name);
+    const { count, clocks } = unpack(previous?.[0] === incarnation ? previous : [incarnation, 0]);
+    const latest = ends.size === 0 ? clocks : new Map([...clocks, ...ends].slice(-CLIENTS_MAX));
+    const after = [incarnation, count + 1].concat(...latest);
+    this.#documents.set(name, after);
+    return after;
   }
 
-  /** Records an edit, and then waits for `submit`. Call it before another edit can read the table. */
+  /** Notes an edit, and then waits for `submit`. */
   async record<T>(name: string, incarnation: number, ends: Clocks, submit: () => Promise<T>): Promise<T> {
     const previous = this.#documents.peek(name);
     const before = previous?.[0] === incarnation ? previous : undefined;
-    const { count, clocks } = unpack(before ?? [incarnation, 0]);
-    const latest = new Map([...clocks, ...ends].slice(-CLIENTS_MAX));
-    const after = [incarnation, count + 1].concat(...latest);
-    this.#documents.set(name, after);
+    const after = this.note(name, incarnation, ends);
     try {
       return await submit();
     } catch (error) {

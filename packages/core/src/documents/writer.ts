@@ -4,22 +4,22 @@
  * | the write is…                                      | method             |
  * |----------------------------------------------------|--------------------|
  * | computed from what the document contains now       | `change`           |
- * | one of many that probably create their documents   | `create`           |
+ * | one of many such edits, after `reserve`            | `commitBatch`      |
  * | a Yjs update that the caller already has           | `submit`           |
  * | a replicated state, which keeps its incarnation    | `merge`            |
  * | many small edits of a live copy                    | `open`             |
  * | a deletion or an erasure                           | `delete`           |
  *
- * 1. `change` and `create` hold the document's lock, because two edits that were compared with the same state would
+ * 1. `change` and `reserve` take the document's lock, because two edits that were compared with the same state would
  *    merge into a mixture of both. The other writes commute with everything, as live edits do, and wait for no lock.
- * 2. Only `change` continues this process's client ids (`own-clients.ts`), so no two edits can claim the same clocks.
+ * 2. Only they continue this process's client ids (`own-clients.ts`), so no two edits can claim the same clocks.
  * 3. Every write names its actor (`actor.ts`), and that of a user can fail with YARROW_WRITE_REFUSED.
  * 4. The replica refuses a user's edit of a document that awaits its refill, unless the edit comes from a copy.
  * 5. `delete` resolves at the local commit. A call that answers a user must then wait with `awaitCopies`.
  */
 import { PRINCIPAL_BYTES_MAX, YarrowError, isAlive } from "@yarrow/protocol";
 import type { Incarnation } from "@yarrow/protocol";
-import type { Copies, CopiesPolicy, Created, DeleteDocument, Deleted, Expected } from "@yarrow/replica";
+import type { BulkEdit, Copies, CopiesPolicy, DeleteDocument, Deleted, EditedInBulk, Expected } from "@yarrow/replica";
 import * as Y from "yjs";
 import type { WriteOptions } from "../api/documents.ts";
 import type { ImportStateOptions, ImportStateResult } from "../api/transfer.ts";
@@ -27,7 +27,6 @@ import { COPIES_TIMEOUT_MS } from "../base/limits.ts";
 import { NameLocks } from "../base/concurrency/name-locks.ts";
 import type { Release } from "../base/concurrency/name-locks.ts";
 import type { SpaceCaches } from "../base/caches/space-caches.ts";
-import { CreationBatches } from "./creation-batches.ts";
 import { CopiesMissingError, LiveDocument } from "./document-handle.ts";
 import type { HandleHost } from "./document-handle.ts";
 import { checkTimeout, encodeTokenText } from "./fresh-reads.ts";
@@ -51,11 +50,25 @@ export interface LockedDocument {
   submit(edit: Edit & { readonly ends?: Clocks | undefined }, options: Acting): Promise<Outcome>;
 }
 
-/** A document's lock, taken for {@link Writer.create}. If that declines, the lock goes on to {@link Writer.change}. */
-export interface Reservation {
-  readonly name: string;
+/** A document's lock, taken for {@link Writer.commitBatch}. If that declines, the lock goes on to {@link Writer.change}. */
+export interface Reservation extends Pick<LockedDocument, "own"> {
   readonly release: Release;
 }
+
+/** `ends` is as in {@link LockedDocument.submit}, and undefined if the edit changes nothing. */
+export type BatchedEdit = BulkEdit & { readonly ends: Clocks | undefined };
+
+/** `declined`: nothing was written, and the edit needs `change`. */
+export type BatchOutcome =
+  | { readonly state: "declined" }
+  | { readonly state: "failed"; readonly error: YarrowError }
+  | {
+      readonly state: "committed";
+      readonly changed: boolean;
+      readonly token: string;
+      /** Waits for the batch's copies, unless none are required. Errors: YARROW_COPIES_MISSING. */
+      readonly awaitCopies: ((name: string) => Promise<void>) | undefined;
+    };
 
 export type CopiesOptions = Pick<WriteOptions, "copies" | "timeoutMs" | "signal">;
 
@@ -92,12 +105,10 @@ export class Writer {
   readonly #policy: CopiesPolicy;
   readonly #locks = new NameLocks();
   readonly #own: OwnWritesTable;
-  readonly #batches: CreationBatches;
 
   constructor(host: HandleHost, policy: CopiesPolicy, hasRule: (name: string) => boolean, caches: SpaceCaches) {
     this.hasRule = hasRule;
     this.#own = new OwnWritesTable(caches);
-    this.#batches = new CreationBatches(host, (states) => this.#askCopiesOf(states));
     this.#host = host;
     this.#policy = policy;
   }
@@ -144,43 +155,33 @@ export class Writer {
     return reservation === undefined ? this.#locks.hold(name, signal, work) : work(reservation.release);
   }
 
-  /**
-   * Takes a document's lock for `create`, and the caller must release it. Returns undefined if the lock is held, or if
-   * the write needs more than a batch does, which carries only names, updates and authors, and waits as the policy says.
-   */
-  reserve(name: string, { expects, copies, timeoutMs }: WriteOptions): Reservation | undefined {
-    if (expects !== undefined || copies !== undefined || timeoutMs !== undefined) return undefined;
-    if (this.hasRule(name)) return undefined;
-    const release = this.#locks.tryHold(name);
-    return release && { name, release };
+  /** Takes a document's lock for `commitBatch`, and the caller must release it. Undefined if it is held, or under a rule. */
+  reserve(name: string): Reservation | undefined {
+    const release = this.hasRule(name) ? undefined : this.#locks.tryHold(name);
+    return release && { own: this.#own.get(name), release };
   }
 
   /**
-   * Creates a document in a batch with others, from an edit under derived client ids. Resolves to its token, or to
-   * undefined if nothing was written and the caller must use `change`. Errors: those of `submit`.
-   * If it has to wait for copies, it releases the lock and calls `onCommitted` first.
+   * Commits many edits in one event, without a subscriber for each. The replica declines every edit that needs a
+   * decision (`step/bulk-editor.ts`). The edits wait for their copies together, as the policy says.
+   * Errors: YARROW_PEER_CLOSED.
    */
-  async create(
-    { name, release }: Reservation,
-    update: Uint8Array,
-    options: Acting & Pick<Edit, "onCommitted">,
-  ): Promise<string | undefined> {
-    const { principal = "", signal } = options;
-    const creation = await this.#batches.create({ name, update, principal }, signal);
-    switch (creation.outcome) {
-      case "created":
-        this.#own.recordCreation(name);
-        if (creation.copied !== undefined) {
-          release();
-          options.onCommitted?.();
-          this.#checkCopies(name, await creation.copied, {});
-        }
-        return encodeTokenText(creation.token);
-      case "declined":
-        return undefined;
-      case "failed":
-        throw evictedError(name, creation);
-    }
+  async commitBatch(edits: readonly BatchedEdit[]): Promise<BatchOutcome[]> {
+    const { requests } = this.#host;
+    const { outcomes, states } = await requests.ask<EditedInBulk>((request) => ({
+      type: "edit-in-bulk",
+      request,
+      edits,
+    }));
+    const copied = states.length > 0 ? this.#askCopiesOf(states) : undefined;
+    const awaitCopies = copied && (async (name: string): Promise<void> => this.#checkCopies(name, await copied, {}));
+    return outcomes.map((one, index) => {
+      const { name, madeOn, ends } = edits[index]!;
+      if (one.outcome === "declined") return { state: "declined" };
+      if (one.outcome === "failed") return { state: "failed", error: evictedError(name, one) };
+      if (ends !== undefined) this.#own.note(name, madeOn?.incarnation ?? 1, ends);
+      return { state: "committed", changed: ends !== undefined, token: encodeTokenText(one.token), awaitCopies };
+    });
   }
 
   /**
@@ -276,7 +277,7 @@ export class Writer {
     for (const answer of answers) this.#checkCopies(name, answer, options);
   }
 
-  #askCopiesOf(states: Created["states"]): Promise<Copies> | undefined {
+  #askCopiesOf(states: EditedInBulk["states"]): Promise<Copies> | undefined {
     if (this.#policy.copies === 0) return undefined;
     const timeoutMs = this.#limitOf({});
     return this.#host.requests.ask<Copies>((request) => ({ type: "await-states", request, states, timeoutMs }));

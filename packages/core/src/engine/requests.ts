@@ -2,8 +2,8 @@
 import type {
   Compacted,
   Copies,
-  Created,
   Deleted,
+  EditedInBulk,
   Event,
   HandedOver,
   Released,
@@ -13,7 +13,16 @@ import type {
   Waited,
 } from "@yarrow/replica";
 
-export type Response = Created | Deleted | Copies | Compacted | Verified | RoleSet | Released | Waited | HandedOver;
+export type Response =
+  | EditedInBulk
+  | Deleted
+  | Copies
+  | Compacted
+  | Verified
+  | RoleSet
+  | Released
+  | Waited
+  | HandedOver;
 
 interface Waiting {
   readonly resolve: (response: Response) => void;

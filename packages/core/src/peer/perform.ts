@@ -49,7 +49,7 @@ export function perform(effect: Output, targets: Targets): void {
     case "presence-wanted":
       // The relay handles these for sessions. Handles track their own state and use a separate session for awareness.
       return;
-    case "created":
+    case "edited-in-bulk":
     case "deleted":
     case "copies":
     case "compacted":

@@ -6,8 +6,9 @@
  * so anti-entropy fetches the missing content from other peers.
  */
 import type { DocumentKey, Incarnation } from "@yarrow/protocol";
-import { assert, equalBytes } from "@yarrow/protocol";
+import { assert, equalBytes, toHex } from "@yarrow/protocol";
 import { absorb } from "../document/lattice/absorb.ts";
+import { DeferredLattice } from "../document/lattice/deferred-lattice.ts";
 import { decodeFence } from "../document/fences/fence.ts";
 import { equalFingerprints, fromBytes } from "../document/lattice/fingerprint.ts";
 import type { FingerprintKey } from "../document/lattice/fingerprint.ts";
@@ -15,6 +16,7 @@ import { documentKey } from "../document/names/keys.ts";
 import { Lattice } from "../document/lattice/lattice.ts";
 import { scanUpdate } from "../document/encoding/scan-update.ts";
 import { MERGED_LIMITS } from "../document/encoding/update-limits.ts";
+import type { MadeOn } from "../event.ts";
 import type { DocumentRow, LogSegment, SnapshotRow, Store } from "../store.ts";
 import { Entry, isFenceDamaged } from "./entry.ts";
 import { readRows } from "./stored-updates.ts";
@@ -34,23 +36,38 @@ export interface Loaded {
   readonly damage: string | undefined;
 }
 
-/** Loads a document, or creates an empty entry for a new name. The caller must rebuild a damaged entry. */
-export function loadEntry(store: Store, key: FingerprintKey, name: string): Loaded {
-  // Look up by key: streamed documents arrive in key order, so consecutive reads hit the same pages.
-  const found = documentKey(name);
-  const row = store.readDocumentByKey(found);
-  if (row?.name !== name) return { entry: emptyEntry(key, name, found), damage: undefined };
+/**
+ * Loads a document, or creates an empty entry for a new name. The caller must rebuild a damaged entry. `known` saves
+ * reading the log, if it has the document's present content.
+ */
+export function loadEntry(store: Store, key: FingerprintKey, name: string, known?: MadeOn): Loaded {
+  // Look up by key: streamed documents arrive in key order, so consecutive reads hit the same pages. For a known
+  // document, the pages of its name have just been read.
+  const row = known === undefined ? store.readDocumentByKey(documentKey(name)) : store.readDocument(name);
+  if (row?.name !== name) return { entry: emptyEntry(key, name, documentKey(name)), damage: undefined };
+  const deferred = known && deferredOf(key, row, known);
   const entry = new Entry({
     name,
     key: row.key,
     row,
     incarnation: row.incarnation,
     fence: row.fence === undefined ? new Set() : decodeFence(row.fence),
-    lattice: new Lattice(key),
+    lattice: deferred ?? new Lattice(key),
   });
   loadPending(store, entry);
-  const damage = isFenceDamaged(row) ? "the list of fenced client ids" : foldFromCheckpoint(store, key, entry, row);
-  return { entry, damage };
+  if (isFenceDamaged(row)) return { entry, damage: "the list of fenced client ids" };
+  if (deferred === undefined) return { entry, damage: foldFromCheckpoint(store, key, entry, row) };
+  entry.uncheckedBytes = row.tailBytes;
+  return { entry, damage: undefined };
+}
+
+/** Undefined unless the record describes exactly the known updates. An outdated one has counted fewer bytes. */
+function deferredOf(key: FingerprintKey, row: DocumentRow, known: MadeOn): DeferredLattice | undefined {
+  if (known.overwritten === undefined || row.quarantined || row.headBytes > 0) return undefined;
+  if (row.incarnation !== known.incarnation || toHex(row.fingerprint) !== known.fingerprint) return undefined;
+  const { updates, clients } = known.overwritten;
+  const bytes = updates.reduce((sum, { length }) => sum + length, 0);
+  return bytes === row.tailBytes ? new DeferredLattice(key, updates, fromBytes(row.fingerprint), clients) : undefined;
 }
 
 /**

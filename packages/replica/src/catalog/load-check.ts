@@ -12,7 +12,8 @@ import { MISSING_ROWS } from "./stored-updates.ts";
 
 /** Returns a description of any damage that needs a rebuild. An outdated item of the tree is simply replaced. */
 export function checkLoaded(store: Store, tree: SetTree, entry: Entry): string | undefined {
-  const { row, lattice } = entry;
+  const { row } = entry;
+  const lattice = entry.deferred ?? entry.lattice;
   const item = tree.itemOf(entry.key);
   if (row === undefined) {
     if (item === undefined || store.readDocumentByKey(entry.key) !== undefined) return undefined;

@@ -169,8 +169,8 @@ export class RecentChanges {
 }
 
 /** Creations in bulk would displace all other documents. */
-function isFollowed({ created, entry }: StagedChange): boolean {
-  return !created && !isReservedName(entry.name);
+function isFollowed({ isDirect, fromRow, entry }: StagedChange): boolean {
+  return !(isDirect && fromRow === undefined) && !isReservedName(entry.name);
 }
 
 function isNoticeable(ageMs: number, roundTripMs: number | undefined): boolean {

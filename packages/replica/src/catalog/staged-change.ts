@@ -63,8 +63,8 @@ export class StagedChange {
   announce = false;
   /** It includes a state that was imported on this replica. */
   imported = false;
-  /** It begins with a document that this replica has created without a subscriber; see `step/creator.ts`. */
-  created = false;
+  /** It includes an edit that this replica has made without a subscriber; see `step/bulk-editor.ts`. */
+  isDirect = false;
   /** It may have content that another peer has written, and that has not come in that peer's numbered broadcast. */
   isRelayed = false;
   /** A repair added content that will not be pushed to other peers. */

@@ -1,6 +1,6 @@
 /**
- * The requests that wait under the policy for writes without a subscriber: deletions, imports and batches of new
- * documents. Each is answered by one `copies` effect, when all its batches are released or at its deadline.
+ * The requests that wait under the policy for writes without a subscriber: deletions, imports and edits in
+ * bulk. Each is answered by one `copies` effect, when all its batches are released or at its deadline.
  */
 import type { PeerId } from "@yarrow/protocol";
 import type { Effect } from "../effect.ts";

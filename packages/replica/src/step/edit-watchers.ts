@@ -25,6 +25,10 @@ export class EditWatchers {
     };
   }
 
+  has(name: string): boolean {
+    return this.#byName.has(name);
+  }
+
   /** `clocks` is the document's state vector before the edit. */
   show(name: string, { sections, deletes }: ScannedUpdate, clocks: ReadonlyMap<number, number>): void {
     const watchers = this.#byName.get(name);

@@ -88,15 +88,10 @@ export function editSmall(store: SqliteStore, name: string, request: ContentEdit
   if (parts === undefined) return undefined;
   const current = { parts, sequence: store.lastSequence(), ...stateOf(row) };
   const direct = document?.state === "whole" && recordFieldPatch(targetOf(name, request, current, parts), request);
-  if (direct) return preparedOf(name, request, current, parts, direct);
+  if (direct) return preparedOf(name, request, current, parts, direct, parts);
   const loaded = { doc: load(parts), bytes };
   if (storedValues(loaded.doc) > SMALL_VALUES_MAX) return undefined;
   return prepare(name, request, { ...current, loaded }, parts);
-}
-
-/** Like `editSmall`, but returns undefined if the name has been used. */
-export function editUnused(store: SqliteStore, name: string, request: ContentEdit): PreparedEdit | undefined {
-  return store.readDocument(name) === undefined ? prepare(name, request, UNUSED, UNUSED.parts) : undefined;
 }
 
 /** Shared text counts as infinite, because comparing even a short one with a new string can take long. */
@@ -281,6 +276,7 @@ function preparedOf(
   current: Current,
   parts: readonly Uint8Array[],
   recorded: RecordedEdit<EditedRoot>,
+  overwrites?: PreparedEdit["overwrites"],
 ): Prepared {
   const { incarnation } = current;
   const { result, update, stateVector, removed, hidden, overwritten = [], client = 0 } = recorded;
@@ -308,6 +304,7 @@ function preparedOf(
         : { kind: "state", state: encodeStateOf(current.parts) },
     incarnation,
     stateVector,
+    overwrites,
     doc: recorded.edited,
   };
 }

@@ -105,4 +105,6 @@ export interface PreparedEdit {
   readonly basis?: Basis | undefined;
   readonly incarnation: Incarnation;
   readonly stateVector: Uint8Array;
+  /** Set if a new client id only overwrites visible strings, numbers and booleans: the document's stored updates. */
+  readonly overwrites?: readonly Uint8Array[] | undefined;
 }

@@ -18,6 +18,9 @@ export const SMALL_DOCUMENT_BYTES_MAX = 4 * 1024;
 export const SMALL_VALUES_MAX = 128;
 /** Small writes yield to live edits after this time. Lower: an import needs more commits. */
 export const SMALL_WRITES_SLICE_MS = 6;
+/** The edits of one batch, and their bytes. Higher: less processor time, but live edits wait longer. */
+export const BATCH_EDITS_MAX = 128;
+export const BATCH_BYTES_MAX = 128 * 1024;
 
 /** Streams of one user that run on a peer at once. Further ones fail with YARROW_PEER_BUSY. */
 export const STREAMS_MAX = 256;

@@ -18,7 +18,7 @@ import type { LargeWorkParts } from "./large-work.ts";
 import { LateEdits } from "./late-edits.ts";
 import { QUEUED_CHARACTERS_MAX } from "./limits.ts";
 import { checkReadOptions, checkWriteOptions } from "./options.ts";
-import { SmallWrites } from "./small-writes.ts";
+import { isSmall, SmallWrites } from "./small-writes.ts";
 import type { SmallWritesParts } from "./small-writes.ts";
 import type { Acting } from "../../documents/actor.ts";
 import type { Kernel, Uses } from "../../documents/kernel.ts";
@@ -42,6 +42,12 @@ export type SourceOptions = Omit<Acting<ContentWriteOptions>, "format"> &
 type PatchOptions = Pick<SourceOptions, keyof Acting | "isImport" | "onCommitted" | "root" | "shared"> & {
   readonly format: "merge-patch";
 };
+
+/** A write that has left its batch, with its lock, and with its edit if that is still valid. */
+interface Declined {
+  readonly reservation: Reservation;
+  readonly answer: PreparedEdit | undefined;
+}
 
 type Written = Pick<WriteResult, "changed" | "token">;
 
@@ -115,13 +121,8 @@ export class PeerContent {
     return this.writeSource(name, sourceOf(content, options.format), { ...options, wantsTransition: true });
   }
 
-  /** Like `write`, but takes JSON as text. `reservation` is the document's lock, if the caller has it already. */
-  async writeSource(
-    name: string,
-    source: string,
-    options: SourceOptions,
-    reservation?: Reservation,
-  ): Promise<WriteResult> {
+  /** Like `write`, but takes JSON as text. */
+  async writeSource(name: string, source: string, options: SourceOptions, declined?: Declined): Promise<WriteResult> {
     this.#check(name, options);
     checkSize(
       source,
@@ -139,32 +140,41 @@ export class PeerContent {
       dequeue();
       options.onCommitted?.();
     };
+    let computed = declined?.answer;
     const attempt = async (document: LockedDocument): Promise<WriteResult | undefined> => {
-      const result = await this.#attempt(document, name, source, options, onCommitted);
+      const result = await this.#attempt(document, name, source, options, onCommitted, computed);
+      computed = undefined;
       if (result === undefined && !isCommitted && options.base !== undefined) throw unknownBase(name, DELETED_SINCE);
       return result;
     };
     try {
-      return await this.#parts.writer.change(name, options, attempt, reservation);
+      return await this.#parts.writer.change(name, options, attempt, declined?.reservation);
     } finally {
       dequeue();
     }
   }
 
   /**
-   * Like `writeSource`, for one of many shared merge patches. If it is small and its name was never used, it waits
-   * briefly for the others and is committed in a batch with them. It then calls `onCommitted` only to wait for copies.
+   * Like `writeSource`, for one of many shared merge patches. If it is small, it waits briefly for the others, and is
+   * committed in a batch with them.
    */
   async writeOneOfMany(name: string, source: string, options: PatchOptions): Promise<Written> {
-    const { writer } = this.#parts;
     this.#check(name, options);
-    const reservation = writer.reserve(name, options);
+    // A batch waits for its copies as the policy says.
+    const mayJoin = options.copies === undefined && options.timeoutMs === undefined && isSmall(options.format, source);
+    const reservation = mayJoin ? this.#parts.writer.reserve(name) : undefined;
     if (reservation === undefined) return this.writeSource(name, source, options);
     try {
-      const update = await this.#small.prepareFirst(name, this.#requestOf(undefined, source, options, undefined));
-      const token = update && (await writer.create(reservation, update, options));
-      if (token !== undefined) return { changed: true, token };
-      return await this.writeSource(name, source, options, reservation);
+      const request = this.#requestOf(reservation.own, source, options, undefined);
+      const outcome = await this.#small.writeInBatch(name, request, options.signal);
+      if (outcome.state === "failed") throw outcome.error;
+      if (outcome.state === "declined")
+        return await this.writeSource(name, source, options, { reservation, answer: outcome.answer });
+      if (outcome.awaitCopies === undefined) return outcome;
+      reservation.release();
+      options.onCommitted?.();
+      await outcome.awaitCopies(name);
+      return outcome;
     } finally {
       reservation.release();
     }
@@ -183,11 +193,12 @@ export class PeerContent {
     source: string,
     options: SourceOptions,
     onCommitted: () => void,
+    computed: PreparedEdit | undefined,
   ): Promise<WriteResult | undefined> {
     this.#parts.assertOpen();
     if (options.base === undefined && options.dryRun !== true) {
       const request = this.#requestOf(document.own, source, options, undefined);
-      const answer = await this.#small.prepare(name, request);
+      const answer = computed ?? (await this.#small.prepare(name, request));
       if (answer !== undefined) return this.#submit(document, name, { request, answer }, options, onCommitted);
       this.#parts.assertOpen();
     }

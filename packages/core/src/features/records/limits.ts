@@ -14,10 +14,7 @@ export const TURN_RECORD_BYTES = 64 * 1024;
 /** The names that a count lists in one turn of the event loop. Higher: edits wait longer. */
 export const TURN_NAMES_MAX = 500;
 
-/**
- * The records of one call that are written at once, unless they may fill a batch of new documents. Higher: more memory,
- * and other writes wait longer.
- */
+/** The records of one call that are written at once. They fill one batch. Higher: more memory, and other writes wait longer. */
 export const RECORDS_WRITING_MAX = 128;
 /**
  * The records of one call that may wait for their copies while later ones are written. Higher: a fast peer gets further

@@ -1,6 +1,6 @@
 /**
  * Writes many records, each as an ordinary merge patch or deletion, with its own checks and its own result. Concurrent
- * writes share their commits, and the writer creates new records in batches. The writes to one name keep their order.
+ * writes share their commits, and small patches are committed in batches. The writes to one name keep their order.
  */
 import { setMaxListeners } from "node:events";
 import { stringifyJson } from "@yarrow/content";
@@ -13,7 +13,6 @@ import { ChildController } from "../../base/concurrency/child-controller.ts";
 import { NameLocks } from "../../base/concurrency/name-locks.ts";
 import type { Release } from "../../base/concurrency/name-locks.ts";
 import { unlessAborted } from "../../base/concurrency/unless-aborted.ts";
-import { BATCH_DOCUMENTS_MAX } from "../../documents/creation-batches.ts";
 import type { PeerContent } from "../content/index.ts";
 import type { Loader } from "../loading/index.ts";
 import { RECORDS_ASKING_MAX, RECORDS_UNCONFIRMED_MAX, RECORDS_WRITING_MAX } from "./limits.ts";
@@ -133,9 +132,7 @@ export async function writeEach(
       };
     }
   };
-  // Patches are computed in slices of limited time, but all deletions that are under way would share one step.
-  const atOnce = mayBatch && !records.some(asksToDelete) ? BATCH_DOCUMENTS_MAX : RECORDS_WRITING_MAX;
-  const results = writeInTurns(names, atOnce, write).finally(cancelled.release);
+  const results = writeInTurns(names, write).finally(cancelled.release);
   // A batch that has been sent no longer listens to the signal.
   return mayBatch && signal !== undefined ? unlessAborted(results, signal) : results;
 }
@@ -146,7 +143,6 @@ export async function writeEach(
  */
 async function writeInTurns(
   names: readonly string[],
-  atOnce: number,
   write: (index: number, name: string, onCommitted: () => void) => Promise<Result>,
 ): Promise<Result[]> {
   const results: Promise<Result>[] = [];
@@ -170,9 +166,9 @@ async function writeInTurns(
   let awaitingOldest: Promise<void> | undefined;
   // It frees a place for every worker, so that they do not all wake for each record.
   const awaitOldest = async (): Promise<void> => {
-    const oldest = await Promise.all(results.slice(answered, answered + atOnce));
+    const oldest = await Promise.all(results.slice(answered, answered + RECORDS_WRITING_MAX));
     lacksCopies = oldest.some((result) => "code" in result && result.code === "YARROW_COPIES_MISSING");
-    answered += atOnce;
+    answered += RECORDS_WRITING_MAX;
     awaitingOldest = undefined;
   };
   const work = async (): Promise<void> => {
@@ -185,7 +181,7 @@ async function writeInTurns(
       await (awaitingOldest ??= awaitOldest());
     }
   };
-  await Promise.allSettled(Array.from({ length: Math.min(atOnce, names.length) }, work));
+  await Promise.allSettled(Array.from({ length: Math.min(RECORDS_WRITING_MAX, names.length) }, work));
   return Promise.all(results);
 }
 

@@ -1,8 +1,10 @@
-/** New records are created in batches, and nothing shows the difference. */
+/** Records are created and changed in batches, and nothing shows the difference. */
 import * as fc from "fast-check";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { seeds } from "@yarrow/testing/rounds";
-import { BATCH_DOCUMENTS_MAX, CreationBatches } from "../../../src/documents/creation-batches.ts";
+import { DeferredLattice } from "@yarrow/replica/src/document/lattice/deferred-lattice.ts";
+import { Writer } from "../../../src/documents/writer.ts";
+import { BATCH_EDITS_MAX } from "../../../src/features/content/limits.ts";
 import { settle, startLine, startPeer, temporaryFolder, until } from "../../peers.ts";
 import { hangDisk } from "../../store/hung-disk.ts";
 import { startOnStore } from "../../peer-on-store.ts";
@@ -14,9 +16,9 @@ const resultsOf = (writing) => writing.catch((error) => error.results ?? Promise
 
 /** Returns a function that lists the outcome of every document that was given to a batch. */
 function watchBatches() {
-  const spy = vi.spyOn(CreationBatches.prototype, "create");
+  const spy = vi.spyOn(Writer.prototype, "commitBatch");
   onTestFinished(() => spy.mockRestore());
-  return () => spy.mock.settledResults.map(({ type, value }) => value?.outcome ?? type);
+  return () => spy.mock.settledResults.flatMap(({ type, value }) => value?.map?.(({ state }) => state) ?? type);
 }
 
 const key = fc.constantFrom("a", "b", "size", "é", "", "constructor");
@@ -88,7 +90,7 @@ it.each(seeds(10))(
     const single = await observe(calls, SINGLY);
     expect(batches()).toEqual([]);
     const batched = await observe(calls, {});
-    expect(batches()).toContain("created");
+    expect(batches()).toContain("committed");
     expect(batched).toEqual(single);
   },
 );
@@ -112,10 +114,10 @@ it("[BLK24] concurrent calls share batches of a limited size, which reach anothe
   const batches = watchBatches();
   const commits = [];
   peer.on("fact", (fact) => fact.kind === "committed" && commits.push(fact.documents));
-  const calls = ["a/", "b/"].map((prefix) => numbered(prefix, BATCH_DOCUMENTS_MAX + 1));
+  const calls = ["a/", "b/"].map((prefix) => numbered(prefix, BATCH_EDITS_MAX + 1));
   const results = await Promise.all(calls.map((records) => peer.writeRecords(records)));
-  expect(batches()).toEqual(calls.flat().map(() => "created"));
-  expect(Math.max(...commits)).toBeLessThanOrEqual(BATCH_DOCUMENTS_MAX);
+  expect(batches()).toEqual(calls.flat().map(() => "committed"));
+  expect(Math.max(...commits)).toBeLessThanOrEqual(BATCH_EDITS_MAX);
   await other.waitFor(results[1].at(-1).token, { timeoutMs: 600_000 });
   await settle(peer, other);
   expect(await list(other)).toEqual(calls.flat());
@@ -127,9 +129,84 @@ it("[BLK24] a record that a batch declines keeps its place before a later call",
   await using handle = await peer.open("open");
   const writes = [1, 2].map((n) => peer.writeRecords(recordsOf({ open: { n }, other: { n } })));
   await Promise.all(writes);
-  expect(batches()).toEqual(["declined", "created"]);
+  expect(batches()).toEqual(["declined", "committed"]);
   expect(await list(peer)).toEqual(recordsOf({ open: { n: 2 }, other: { n: 2 } }));
   expect(handle.doc.getMap("data").toJSON()).toEqual({ n: 2 });
+});
+
+it("[BLK24] a declined record of a long call keeps its place before a call that starts during its batch", async () => {
+  const peer = await startPeer();
+  await using handle = await peer.open("open");
+  const { commitBatch } = Writer.prototype;
+  const later = Promise.withResolvers();
+  const spy = vi.spyOn(Writer.prototype, "commitBatch").mockImplementationOnce(function (edits) {
+    later.resolve(peer.writeRecords(recordsOf({ open: { n: 2 }, other: {} })));
+    return commitBatch.call(this, edits);
+  });
+  onTestFinished(() => spy.mockRestore());
+  await peer.writeRecords([...recordsOf({ open: { n: 1 } }), ...numbered("a/", 3 * BATCH_EDITS_MAX)]);
+  await later.promise;
+  expect(handle.doc.getMap("data").toJSON()).toEqual({ n: 2 });
+});
+
+it("[BLK24] changes, also with `exists`, are one commit, and an unchanged record is not written", async () => {
+  const peer = await startPeer();
+  await peer.writeRecords(recordsOf({ a: { n: 1 }, b: { n: 1 }, c: { n: 1 }, d: { n: 1 } }));
+  const batches = watchBatches();
+  const commits = [];
+  peer.on("fact", (fact) => fact.kind === "committed" && commits.push(fact.names));
+  const records = recordsOf({ a: { n: 2 }, b: { tags: ["x"] }, c: { n: 1 }, e: { n: 1 } });
+  const results = await peer.writeRecords([...records, { name: "d", value: { n: 2 }, exists: true }]);
+  expect(outcomesOf(results)).toEqual([true, true, false, true, true]);
+  expect(batches()).toEqual(Array(5).fill("committed"));
+  expect(commits).toEqual([["a", "b", "e", "d"]]);
+});
+
+it.each(seeds(10))("[BLK1650] each extended fingerprint equals one that is rebuilt (seed %i)", async (seed) => {
+  const scalar = fc.oneof(fc.nat(2), fc.boolean(), fc.constantFrom("x", "é"));
+  const fields = { a: scalar, b: scalar, c: scalar };
+  const whole = fc.record({ ...fields, inner: fc.record(fields) });
+  const some = (all) => fc.record(all, { requiredKeys: [] });
+  const patch = fc.oneof(
+    { arbitrary: some({ ...fields, inner: some(fields) }), weight: 5 },
+    { arbitrary: value, weight: 1 },
+  );
+  const names = Array.from({ length: 40 }, (_, index) => `items/${index}`);
+  const extensions = vi.spyOn(DeferredLattice.prototype, "with");
+  onTestFinished(() => extensions.mockRestore());
+  const data = temporaryFolder();
+  let peer = await startPeer({ data, listen: undefined });
+  for (let round = 0; round < 7; round++) {
+    const values = await fc.sample(round === 0 ? whole : patch, { seed: seed * 10 + round, numRuns: names.length });
+    await resultsOf(peer.writeRecords(names.map((name, index) => ({ name, value: values[index] }))));
+    // A restart empties the caches, and gives derived client ids again.
+    if (round % 3 !== 2) continue;
+    await peer.close();
+    peer = await startPeer({ data, listen: undefined });
+  }
+  expect(extensions.mock.results.length).toBeGreaterThan(names.length);
+  for (const { value: extended } of extensions.mock.results) {
+    const rebuilt = extended.build();
+    expect([extended.fingerprint, extended.clients]).toEqual([rebuilt.recomputeFingerprint(), rebuilt.clients]);
+  }
+  // Loading a document compares its stored fingerprint with its log.
+  for (const name of names) await (await peer.open(name)).close();
+  expect(peer.quarantined()).toEqual([]);
+});
+
+it("[BLK24] changes of two cut-off peers to one field are listed as conflicts", async () => {
+  const [here, there] = await startLine(2);
+  await here.writeRecords(recordsOf({ a: { n: 0 }, b: { n: 0, m: 0 } }));
+  await settle(here, there);
+  const batches = watchBatches();
+  await there.pauseLinks(true);
+  await here.writeRecords(recordsOf({ a: { n: 1 }, b: { n: 1 } }), { principal: "ann" });
+  await there.writeRecords(recordsOf({ a: { n: 2 }, b: { m: 2 } }), { principal: "bob" });
+  await there.pauseLinks(false);
+  await settle(here, there);
+  expect(batches()).toEqual(Array(4).fill("committed"));
+  expect(await here.conflicts()).toMatchObject([{ name: "a", kind: "overwritten" }]);
+  expect(await list(here)).toEqual(await list(there));
 });
 
 it("[BLK24] a rule still judges its names, and only the others join a batch", async () => {
@@ -137,7 +214,7 @@ it("[BLK24] a rule still judges its names, and only the others join a batch", as
   const batches = watchBatches();
   const records = recordsOf({ "ruled/a": { n: 1 }, "ruled/b": { n: 2 }, free: { n: 2 } });
   expect(outcomesOf(await resultsOf(peer.writeRecords(records)))).toEqual([true, "YARROW_WRITE_REFUSED", true]);
-  expect(batches()).toEqual(["created"]);
+  expect(batches()).toEqual(["committed"]);
 });
 
 it("[BLK24] a full disk gives the errors of single writes, and the records can be written later", async () => {
@@ -164,7 +241,7 @@ it("[BLK24] a batch is not acknowledged before the disk has it, and its caller m
   const stop = new AbortController();
   const writing = peer.writeRecords(numbered("a/", 2), { signal: stop.signal }).catch((error) => error);
   await until(() => disk.waiting > 0);
-  expect(batches()).not.toContain("created");
+  expect(batches()).not.toContain("committed");
   stop.abort();
   expect(await writing).toBe(stop.signal.reason);
 });
@@ -175,7 +252,7 @@ it("[BLK24] a peer that closes has stored every record that it has acknowledged,
   const closed = new Promise((resolve) =>
     peer.on("fact", ({ names }) => names?.includes("a/0000") && resolve(peer.close())),
   );
-  const results = await resultsOf(peer.writeRecords(numbered("a/", 3 * BATCH_DOCUMENTS_MAX)));
+  const results = await resultsOf(peer.writeRecords(numbered("a/", 3 * BATCH_EDITS_MAX)));
   await closed;
   expect(new Set(outcomesOf(results))).toEqual(new Set([true, "YARROW_PEER_CLOSED"]));
   const stored = (await startPeer({ data })).documents({ limit: 1_000 }).map(({ name }) => name);

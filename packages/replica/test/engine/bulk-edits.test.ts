@@ -1,6 +1,7 @@
-/** Many new documents in one event. */
-import { describe, expect, it } from "vitest";
+/** Many new and changed documents in one event. */
+import { describe, expect, it, vi } from "vitest";
 import * as Y from "yjs";
+import { toHex } from "@yarrow/protocol";
 import { documentKey } from "../../src/document/names/keys.ts";
 import { RESERVED_PREFIX } from "../../src/document/names/reserved-names.ts";
 import { Cluster, Editor, textOf, USER } from "./cluster.ts";
@@ -16,13 +17,13 @@ function updateOf(text, client = 7) {
 
 const documentOf = (name, update = updateOf(name)) => ({ name, update, principal: "ann" });
 const create = (...documents) => ({
-  type: "create",
+  type: "edit-in-bulk",
   request: 1,
-  documents: documents.map((one) => (typeof one === "string" ? documentOf(one) : one)),
+  edits: documents.map((one) => (typeof one === "string" ? documentOf(one) : one)),
 });
 const remove = (name) => ({ type: "delete", request: 2, name, by: USER });
-const creationsIn = (effects) => effects.find(({ type }) => type === "created").creations;
-const outcomesIn = (effects) => creationsIn(effects).map(({ outcome, code }) => code ?? outcome);
+const answersIn = (effects) => effects.find(({ type }) => type === "edited-in-bulk").outcomes;
+const outcomesIn = (effects) => answersIn(effects).map(({ outcome, code }) => code ?? outcome);
 
 function linked(options = {}) {
   const cluster = new Cluster();
@@ -47,7 +48,7 @@ describe("a batch of new documents", () => {
       const facts = [...a.facts("merged"), ...a.facts("committed")];
       return { tokens, broadcasts, rows, log, facts, roots: cluster.roots() };
     };
-    const batched = observe((cluster, a) => creationsIn(cluster.step(a, create(...names))).map(({ token }) => token));
+    const batched = observe((cluster, a) => answersIn(cluster.step(a, create(...names))).map(({ token }) => token));
     const single = observe((cluster, a) => {
       const stateVector = Uint8Array.of(0);
       const events = names.flatMap((name, subscriber) => [
@@ -76,7 +77,7 @@ describe("a batch of new documents", () => {
       documentOf("partial", Y.diffUpdate(updateOf("partial"), Y.encodeStateVector(new Map([[7, 2]])))),
     ];
     const outcomes = outcomesIn(cluster.step(a, create("first", ...declined, "last")));
-    expect(outcomes).toEqual(["created", ...declined.map(() => "declined"), "created"]);
+    expect(outcomes).toEqual(["committed", ...declined.map(() => "declined"), "committed"]);
     const texts = ["first", "used", "last"].map((name) => textOf(a, name, cluster.now));
     expect(texts).toEqual(["first", "old", "last"]);
     const stored = a.store.listDocuments({ include: "alive", limit: 100 }).map(({ name }) => name);
@@ -105,7 +106,7 @@ describe("a batch of new documents", () => {
   it("[BLK24] merges with an edit later in its step, whose editor gets both", () => {
     const { cluster, a, b } = linked();
     const editor = new Editor(cluster, a, "new").type("typed ");
-    expect(outcomesIn(cluster.step(a, create("new"), ...a.inbox.splice(0)))).toEqual(["created"]);
+    expect(outcomesIn(cluster.step(a, create("new"), ...a.inbox.splice(0)))).toEqual(["committed"]);
     cluster.run(0);
     expect(editor.take()).toMatchObject({ text: "newtyped ", saved: 1 });
     expect([a, b].map((peer) => textOf(peer, "new", cluster.now))).toEqual(["newtyped ", "newtyped "]);
@@ -114,7 +115,7 @@ describe("a batch of new documents", () => {
 
   it.each([
     ["before", "declined", "theirs"],
-    ["after", "created", "newtheirs"],
+    ["after", "committed", "newtheirs"],
   ])("[BLK24] meets another peer's change %s it in the same step", (place, outcome, text) => {
     const { cluster, a, b } = linked();
     cluster.step(b, create(documentOf("new", updateOf("theirs", 8))));
@@ -128,7 +129,7 @@ describe("a batch of new documents", () => {
 
   it("[BLK24] reports no success for a document that is deleted in its step", () => {
     const { cluster, a } = linked();
-    expect(outcomesIn(cluster.step(a, create("gone", "kept"), remove("gone")))).toEqual(["declined", "created"]);
+    expect(outcomesIn(cluster.step(a, create("gone", "kept"), remove("gone")))).toEqual(["declined", "committed"]);
     cluster.run(0);
     expect(textOf(a, "gone", cluster.now)).toBeUndefined();
     expect(cluster.equal).toBe(true);
@@ -138,10 +139,10 @@ describe("a batch of new documents", () => {
     const { cluster, a, b } = linked();
     // The batch fails, and then its first document alone.
     a.store.failNext("full", 2);
-    expect(outcomesIn(cluster.step(a, create("one", "two")))).toEqual(["YARROW_STORE_FULL", "created"]);
+    expect(outcomesIn(cluster.step(a, create("one", "two")))).toEqual(["YARROW_STORE_FULL", "committed"]);
     cluster.run(0);
     expect(textOf(b, "one", cluster.now)).toBeUndefined();
-    expect(outcomesIn(cluster.step(a, create("one")))).toEqual(["created"]);
+    expect(outcomesIn(cluster.step(a, create("one")))).toEqual(["committed"]);
     cluster.run(0);
     expect(cluster.equal).toBe(true);
   });
@@ -153,7 +154,7 @@ describe("a batch of new documents", () => {
       if (key === documentKey("bad")) throw new TypeError("oops");
       return read(key);
     };
-    expect(outcomesIn(cluster.step(a, create("bad", "good")))).toEqual(["declined", "created"]);
+    expect(outcomesIn(cluster.step(a, create("bad", "good")))).toEqual(["declined", "committed"]);
     a.store.readDocumentByKey = read;
     expect(outcomesIn(cluster.step(a, create("bad")))).toEqual(["declined"]);
     expect(a.facts("document-failed")).toMatchObject([{ name: "bad", detail: "TypeError: oops" }]);
@@ -162,10 +163,101 @@ describe("a batch of new documents", () => {
   it("[BLK24] answers a request that waits for one of its tokens", () => {
     const { cluster, a, b } = linked();
     cluster.stalls = () => true;
-    const [{ token }] = creationsIn(cluster.step(b, create("new")));
+    const [{ token }] = answersIn(cluster.step(b, create("new")));
     cluster.step(a, { type: "await-token", request: 4, token, timeoutMs: 60_000 });
     expect(a.of("waited")).toEqual([]);
     cluster.step(a, create("new"));
     expect(a.of("waited")).toEqual([{ type: "waited", request: 4, failure: undefined }]);
+  });
+});
+
+describe.each([
+  ["with the stored updates", true],
+  ["without them", false],
+])("a batch of changes %s", (_, hasUpdates) => {
+  /** A record that no cache has, and an edit that overwrites its field. */
+  function withRecord(cluster, peer, name = "record") {
+    const doc = new Y.Doc();
+    doc.clientID = 7;
+    doc.getText("t").insert(0, "text");
+    doc.getMap("data").set("n", 1);
+    const first = Y.encodeStateAsUpdate(doc);
+    cluster.step(peer, create(documentOf(name, first)));
+    cluster.run(0);
+    const stateVector = Y.encodeStateVector(doc);
+    let update;
+    doc.clientID = 8;
+    doc.once("update", (bytes) => (update = bytes));
+    doc.getMap("data").set("n", 2);
+    const fingerprint = toHex(peer.store.readDocument(name).fingerprint);
+    const overwritten = hasUpdates ? { updates: [first], clients: 1 } : undefined;
+    return { ...documentOf(name, update), madeOn: { incarnation: 1, fingerprint, overwritten }, stateVector };
+  }
+
+  it("[BLK24] gives the rows, facts, messages and token of an ordinary edit", () => {
+    const observe = (write) => {
+      const { cluster, a, b } = linked();
+      const edit = withRecord(cluster, a);
+      a.mark();
+      cluster.records = true;
+      const token = write(cluster, a, edit);
+      cluster.run(0);
+      const broadcasts = cluster.sent.map(({ message }) => message).filter(({ type }) => type === "broadcast");
+      const rows = [a, b].map((peer) => peer.store.readDocument("record"));
+      const log = a.store.readLog(rows[0].id, 1, 0, 10);
+      return { token, broadcasts, rows, log, facts: [...a.facts("merged"), ...a.facts("committed")] };
+    };
+    const batched = observe((cluster, a, edit) => answersIn(cluster.step(a, create(edit)))[0].token);
+    const single = observe((cluster, a, { name, update, stateVector, madeOn }) => {
+      const attach = { type: "attach", subscriber: 1, name, stateVector, countsCopies: true, writesOnly: true };
+      const edit = { type: "edit", subscriber: 1, update, by: USER, principal: "ann", madeOn: madeOn.fingerprint };
+      cluster.step(a, attach, edit);
+      return a.replica.token(1, name);
+    });
+    // Without it, the other peers could not tell which of their changes this one lacked.
+    expect(batched.broadcasts).toMatchObject([{ applied: expect.anything() }]);
+    expect(batched).toEqual(single);
+  });
+
+  it("[BLK24] reads the log only if the edit does not bring it", () => {
+    const { cluster, a } = linked();
+    const edit = withRecord(cluster, a);
+    const readLog = vi.spyOn(a.store, "readLog");
+    expect(outcomesIn(cluster.step(a, create(edit)))).toEqual(["committed"]);
+    expect(readLog).toHaveBeenCalledTimes(hasUpdates ? 0 : 1);
+  });
+
+  it("[BLK24] declines an edit whose document has changed, is deleted or is open", () => {
+    const { cluster, a, b } = linked();
+    const edits = ["changed", "deleted", "open", "same"].map((name) => withRecord(cluster, a, name));
+    new Editor(cluster, b, "changed").type("!");
+    new Editor(cluster, a, "open");
+    cluster.step(a, remove("deleted"));
+    cluster.run(100);
+    expect(outcomesIn(cluster.step(a, create(...edits)))).toEqual(["declined", "declined", "declined", "committed"]);
+    cluster.run(0);
+    expect(cluster.equal).toBe(true);
+  });
+
+  it("[BLK24] commits nothing for an empty edit, and still checks its state", () => {
+    const { cluster, a } = linked();
+    const edit = withRecord(cluster, a);
+    const empty = { ...edit, update: Uint8Array.of(0, 0) };
+    const before = a.store.readDocument("record");
+    expect(outcomesIn(cluster.step(a, create(empty)))).toEqual(["committed"]);
+    expect(a.store.readDocument("record")).toEqual(before);
+    expect(outcomesIn(cluster.step(a, create(edit, empty)))).toEqual(["committed", "declined"]);
+  });
+
+  it("[BLK24] merges with an edit later in its step", () => {
+    const { cluster, a, b } = linked();
+    const edit = withRecord(cluster, a);
+    const editor = new Editor(cluster, a, "record").type("typed ");
+    expect(outcomesIn(cluster.step(a, create(edit), ...a.inbox.splice(0)))).toEqual(["committed"]);
+    cluster.run(0);
+    editor.take();
+    expect(editor.doc.getMap("data").toJSON()).toEqual({ n: 2 });
+    expect(textOf(b, "record", cluster.now)).toContain("typed ");
+    expect(cluster.equal).toBe(true);
   });
 });
