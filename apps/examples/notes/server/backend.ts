@@ -1,5 +1,5 @@
 /** The backend: serves the page, logs users in, issues their access tokens and starts jobs. It stores no notes. */
-import { createHash, timingSafeEqual } from "node:crypto";
+import { createHash, randomUUID, timingSafeEqual } from "node:crypto";
 import type { KeyObject } from "node:crypto";
 import { join } from "node:path";
 import type { PeerFetch } from "@yarrow/client/extras";
@@ -31,8 +31,9 @@ export function createBackend({ peers, privateKey, password }: Settings): Expres
     if (user === "" || user.length > USER_LENGTH_MAX || !user.isWellFormed() || user === PROOFREADER) {
       response.status(400).json({ error: `Choose another name, of 1 to ${USER_LENGTH_MAX} characters.` });
     } else if (timingSafeEqual(hash(textField(request.body, "password")), hash(password))) {
-      request.session = { user };
-      response.json({ user, peers });
+      const key = randomUUID();
+      request.session = { user, key };
+      response.json({ user, key, peers });
     } else response.status(401).json({ error: "The password is wrong." });
   });
 
@@ -41,9 +42,10 @@ export function createBackend({ peers, privateKey, password }: Settings): Expres
     response.end();
   });
 
-  // The page names its user, because another tab may have replaced the cookie by logging in as a different one.
+  // The page names its user, because another tab may have replaced the cookie by logging in as a different one. It also
+  // sends the key, which a logout deletes even if it cannot reach this server to remove the cookie.
   app.use("/api", (request, response, next) => {
-    if (request.session?.["user"] === textField(request.body, "user")) next();
+    if (["user", "key"].every((field) => request.session?.[field] === textField(request.body, field))) next();
     else response.status(401).json({ error: "Your session has expired. Sign in again." });
   });
 
@@ -67,7 +69,7 @@ function reviewRoutes(api: PeerFetch): Router {
   route("/draft", (field) => createDraft(api, field("name"), field("user")));
   route("/proofread", async (field) => ({ corrections: await proofread(api, field("version")) }));
   route("/accept", (field) => acceptDraft(api, field("name"), field("version")));
-  route("/reject", (field) => discardDraft(api, field("name"), field("version")));
+  route("/discard", (field) => discardDraft(api, field("name"), field("version")));
   route("/undo", (field) =>
     undoWrite(api, field("name"), { baseBefore: field("baseBefore"), baseAfter: field("baseAfter") }),
   );

@@ -49,13 +49,15 @@ export async function proofread(api: PeerFetch, version: string): Promise<readon
   return corrections;
 }
 
-/** The result has no bases if there is nothing to undo, for example because a user has made the same corrections. */
+/**
+ * The result has no bases if there is nothing to undo, for example because a user has made the same corrections. The
+ * draft stays, so that the page can repeat the request if the response is lost.
+ */
 export async function acceptDraft(api: PeerFetch, name: string, version: string): Promise<Partial<Bases>> {
   const markdown = await read(api, pathOf("documents", draftOf(version), { format: "markdown" }));
   // With the version as its base, the write makes only the draft's changes, and keeps what users have typed since.
   const path = pathOf("documents", name, { base: version });
   const { baseBefore, baseAfter } = (await (await send(api, "PUT", path, markdown, "text/markdown")).json()) as Bases;
-  await discardDraft(api, name, version);
   return { baseBefore, baseAfter };
 }
 

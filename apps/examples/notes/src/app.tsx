@@ -11,7 +11,7 @@ import { RequestError } from "./requests.ts";
 import { useSession } from "./session.ts";
 import { Sidebar } from "./sidebar.tsx";
 
-export function App(): ReactNode {
+export function App({ onSignOut }: { onSignOut: () => void }): ReactNode {
   const name = useSyncExternalStore(onUrlChange, nameInUrl);
   const { user, list } = useSession();
   const { error } = useLive(list);
@@ -25,7 +25,7 @@ export function App(): ReactNode {
         <a className="skip" href="#note" onClick={skipToNote}>
           Skip to the note
         </a>
-        <Sidebar current={name} />
+        <Sidebar current={name} onSignOut={onSignOut} />
         {name ? (
           <OpenNote name={name} />
         ) : (
@@ -37,7 +37,11 @@ export function App(): ReactNode {
       </div>
       {hasExpired && (
         <div className="login">
-          <Login user={user} onDone={() => setAnswered(error)} />
+          <Login user={user} onDone={() => setAnswered(error)}>
+            <button type="button" onClick={onSignOut}>
+              Sign out
+            </button>
+          </Login>
         </div>
       )}
     </>

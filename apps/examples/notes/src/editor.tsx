@@ -11,9 +11,9 @@ import type { LucideIcon } from "lucide-react";
 import { useEffect, useState } from "react";
 import type { ReactNode } from "react";
 import type * as Y from "yjs";
-import { AuthorColors, showAuthors } from "./author-colors.ts";
-import type { AuthorRun } from "./author-colors.ts";
 import { IconButton, Problem } from "./controls.tsx";
+import { Highlights, showHighlights } from "./highlights.ts";
+import type { Highlight } from "./highlights.ts";
 import { colorOf } from "./people.tsx";
 import { pictures } from "./pictures.ts";
 import { useSession } from "./session.ts";
@@ -28,10 +28,17 @@ interface Props {
   /** The name for screen readers. */
   readonly label?: string;
   readonly editable: boolean;
-  readonly authors: readonly AuthorRun[] | undefined;
+  readonly highlights?: readonly Highlight[];
 }
 
-export function TextEditor({ note, doc, provider, label = "Text of the note", editable, authors }: Props): ReactNode {
+export function TextEditor({
+  note,
+  doc,
+  provider,
+  label = "Text of the note",
+  editable,
+  highlights,
+}: Props): ReactNode {
   const { user, client } = useSession();
   const [problem, setProblem] = useState<string>();
   const editor = useEditor(
@@ -43,7 +50,7 @@ export function TextEditor({ note, doc, provider, label = "Text of the note", ed
         Collaboration.configure({ document: doc }),
         ...(provider ? [CollaborationCaret.configure({ provider, user: { name: user, color: colorOf(user) } })] : []),
         Placeholder.configure({ placeholder: "Start writing…" }),
-        AuthorColors,
+        Highlights,
         pictures(client, note, setProblem),
       ],
       editable,
@@ -58,7 +65,7 @@ export function TextEditor({ note, doc, provider, label = "Text of the note", ed
     [doc],
   );
   useEffect(() => editor.setEditable(editable, false), [editor, editable]);
-  useEffect(() => showAuthors(editor, authors ?? []), [editor, authors]);
+  useEffect(() => showHighlights(editor, highlights ?? []), [editor, highlights]);
   return (
     <>
       <Problem>{problem}</Problem>

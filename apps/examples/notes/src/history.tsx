@@ -2,13 +2,13 @@
 import type { ClientDocument } from "@yarrow/client";
 import type { PeerFetch } from "@yarrow/client/extras";
 import { Plus } from "lucide-react";
-import { useEffect, useState } from "react";
+import { useEffect, useMemo, useState } from "react";
 import type { ReactNode } from "react";
 import * as Y from "yjs";
-import type { AuthorRun } from "./author-colors.ts";
 import { Dialog, IconButton, Problem, Time } from "./controls.tsx";
 import type { Question } from "./controls.tsx";
 import { TextEditor } from "./editor.tsx";
+import type { Highlight } from "./highlights.ts";
 import { useAction, usePolling } from "./hooks.ts";
 import { titleOf } from "./names.ts";
 import { restoreVersion, saveVersion } from "./note-actions.ts";
@@ -25,6 +25,14 @@ export interface Version {
   readonly kept: boolean;
 }
 
+/** A passage by one user, from a peer's `/authors` route. */
+interface AuthorRun {
+  readonly by: string | null;
+  readonly text: string;
+  readonly start: unknown;
+  readonly end: unknown;
+}
+
 type Runs = readonly AuthorRun[] | undefined;
 
 /** Authors and versions are not part of the Yjs document, so the open panel polls for them. */
@@ -36,6 +44,15 @@ export function useAuthors(name: string | undefined, version: Version | undefine
   const path = name ? pathOf("authors", name, version && { version: version.id }) : "";
   const load = async (): Promise<{ runs?: Runs }> => (path ? resultOf(api(path)) : {});
   return usePolling(path, load, REFRESH_MS).value?.runs;
+}
+
+/** Colours each passage by its author. */
+export function colorsOf(runs: Runs = []): Highlight[] {
+  return runs.flatMap(({ by, start, end }) => {
+    if (by === null) return [];
+    const attributes = { class: "author", title: by, style: `--author: ${colorOf(by)}` };
+    return { from: Y.createRelativePositionFromJSON(start), to: Y.createRelativePositionFromJSON(end), attributes };
+  });
 }
 
 interface PanelProps {
@@ -123,6 +140,7 @@ export function VersionView({ note, version, authors, onClose }: VersionProps): 
   useEffect(() => {
     readVersion(api, note.name, version.id).then(setDoc, ({ message }: Error) => setLoadError(message));
   }, [api, note, version.id]);
+  const highlights = useMemo(() => colorsOf(authors), [authors]);
   const restore = (): void => run(() => restoreVersion(api, note, version).then(onClose));
   return (
     <>
@@ -138,7 +156,7 @@ export function VersionView({ note, version, authors, onClose }: VersionProps): 
       <Problem>{error ?? loadError}</Problem>
       <div className="page">
         <h1>{titleOf(note.name)}</h1>
-        {doc && <TextEditor note={note} doc={doc} editable={false} authors={authors} />}
+        {doc && <TextEditor note={note} doc={doc} editable={false} highlights={highlights} />}
       </div>
     </>
   );

@@ -2,6 +2,7 @@
 import type { ClientDocument, Subscribable } from "@yarrow/client";
 import { useCallback, useEffect, useEffectEvent, useState, useSyncExternalStore } from "react";
 import { linkTo } from "./names.ts";
+import { messageOf } from "./requests.ts";
 import { useSession } from "./session.ts";
 
 /** The current state of a document or a list. */
@@ -80,7 +81,8 @@ export function usePolling<Value>(key: string, load: () => Promise<Value>, every
         (error: Error) => ({ error: error.message }),
       );
       if (!isCurrent) return;
-      setLoaded({ ...result, key });
+      // A failed refresh leaves the value on the screen.
+      setLoaded((last) => ({ ...(last.key === key && { value: last.value }), ...result, key }));
       timer = setTimeout(poll, everyMs);
     };
     // The short delay skips the keys that a user types past.
@@ -108,7 +110,7 @@ export function useAction(): Action {
       await work();
       setState({ isBusy: false, error: undefined });
     } catch (error) {
-      setState({ isBusy: false, error: (error as Error).message });
+      setState({ isBusy: false, error: messageOf(error) });
     }
   };
   return { ...state, run: (work) => void (state.isBusy || run(work)) };

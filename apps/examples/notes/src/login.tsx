@@ -5,8 +5,15 @@ import { Problem } from "./controls.tsx";
 import { useAction } from "./hooks.ts";
 import { logIn } from "./session.ts";
 
-/** `user` is set when a session has expired, and the same user must log in again. */
-export function Login({ user, onDone }: { user?: string; onDone: () => void }): ReactNode {
+interface Props {
+  /** It is set when a session has expired, and the same user must log in again. */
+  readonly user?: string;
+  readonly notice?: string | undefined;
+  readonly onDone: () => void;
+  readonly children?: ReactNode;
+}
+
+export function Login({ user, notice, onDone, children }: Props): ReactNode {
   const [name, setName] = useState(user ?? "");
   const [password, setPassword] = useState("");
   const { run, error, isBusy } = useAction();
@@ -20,6 +27,11 @@ export function Login({ user, onDone }: { user?: string; onDone: () => void }): 
       <img src="/icon.svg" alt="" width={44} height={44} />
       <h1>{user ? "Sign in again" : "Yarrow Notes"}</h1>
       <p>{user ? "Your session has expired. Your edits are kept." : "Write together, online or offline."}</p>
+      {notice && (
+        <p className="notice" role="status">
+          {notice}
+        </p>
+      )}
       <label>
         Name
         <input
@@ -46,6 +58,7 @@ export function Login({ user, onDone }: { user?: string; onDone: () => void }): 
       <button className="primary" aria-busy={isBusy}>
         Sign in
       </button>
+      {children}
       <small>
         Use any name. The default password is <code>yarrow</code>.
       </small>

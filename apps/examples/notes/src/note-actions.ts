@@ -4,6 +4,7 @@ import type { PeerFetch } from "@yarrow/client/extras";
 import * as Y from "yjs";
 import type { Question } from "./controls.tsx";
 import { TITLE_LENGTH_MAX, linkTo, nameOf, titleOf } from "./names.ts";
+import { embedPictures } from "./pictures.ts";
 import { RequestError, json, pathOf, succeeded } from "./requests.ts";
 import type { Session } from "./session.ts";
 
@@ -34,13 +35,16 @@ export function newNote({ client, list }: Session): Question {
   };
 }
 
-export async function exportMarkdown(api: PeerFetch, note: ClientDocument): Promise<void> {
+/** A picture that is not available does not stop the export, and is reported afterwards. */
+export async function exportMarkdown({ api, client }: Session, note: ClientDocument): Promise<void> {
   const response = await request(api, note, pathOf("documents", note.name, { format: "markdown" }));
+  const { markdown, missing } = await embedPictures(client, note.name, await response.text());
   const link = document.createElement("a");
-  link.href = URL.createObjectURL(await response.blob());
+  link.href = URL.createObjectURL(new Blob([markdown], { type: "text/markdown" }));
   link.download = `${titleOf(note.name)}.md`;
   link.click();
   URL.revokeObjectURL(link.href);
+  if (missing > 0) throw new Error(`The file lacks ${missing} of the note's pictures, which could not be loaded.`);
 }
 
 export async function saveVersion(api: PeerFetch, note: ClientDocument, label: string): Promise<void> {
@@ -64,7 +68,7 @@ async function discardVersion(api: PeerFetch, note: ClientDocument, version: str
   await succeeded(api(pathOf("versions", note.name, { version }), { method: "DELETE" }));
 }
 
-export function copyOrRename(route: "copy" | "rename", api: PeerFetch, note: ClientDocument): Question {
+export function copyOrRename(route: "copy" | "rename", { api, uploads }: Session, note: ClientDocument): Question {
   const verb = route === "copy" ? "Duplicate" : "Rename";
   return {
     title: `${verb} note`,
@@ -73,6 +77,9 @@ export function copyOrRename(route: "copy" | "rename", api: PeerFetch, note: Cli
     button: verb,
     async submit(title) {
       const to = nameOf(title);
+      // A copy gets only the files that the peer has. A late file follows a rename by itself.
+      if (route === "copy" && uploads.state.pending.some(({ name }) => name === note.name))
+        throw new Error("A picture in this note is not saved yet. Try again when it is.");
       await request(api, note, pathOf(route, note.name, { to }), { method: "POST" }).catch((error: unknown) => {
         throw error instanceof RequestError && error.status === 409 ? new Error("That title is taken.") : error;
       });
@@ -82,7 +89,7 @@ export function copyOrRename(route: "copy" | "rename", api: PeerFetch, note: Cli
   };
 }
 
-export function deleteNote(api: PeerFetch, note: ClientDocument): Question {
+export function deleteNote({ api }: Session, note: ClientDocument): Question {
   return {
     title: "Delete note?",
     text: `“${titleOf(note.name)}” will be deleted for all users. Its saved versions are kept under this title.`,

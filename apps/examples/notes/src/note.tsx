@@ -1,13 +1,15 @@
 /** The open note: its header, its text or a saved version of it, and the history or review panel. */
 import type { ClientDocument, DocumentState } from "@yarrow/client";
+import { useConflicts } from "@yarrow/client/react";
 import { ChevronLeft, Copy, Download, Ellipsis, History, PenLine, SpellCheck, Trash2 } from "lucide-react";
-import { useEffect, useEffectEvent, useRef, useState } from "react";
+import { useEffect, useEffectEvent, useMemo, useRef, useState } from "react";
 import type { ReactNode, RefObject } from "react";
-import { ConflictBanners } from "./conflicts.tsx";
+import { ConflictBanners, showChoices, underlinesOf } from "./conflicts.tsx";
 import { Dialog, IconButton, Problem } from "./controls.tsx";
 import type { Question } from "./controls.tsx";
 import { TextEditor } from "./editor.tsx";
-import { HistoryPanel, VersionView, useAuthors } from "./history.tsx";
+import type { Highlight } from "./highlights.ts";
+import { HistoryPanel, VersionView, colorsOf, useAuthors } from "./history.tsx";
 import type { Version } from "./history.tsx";
 import { useAction, useIsEmpty, useLive } from "./hooks.ts";
 import { linkTo, titleOf } from "./names.ts";
@@ -22,14 +24,14 @@ export function Note({ note }: { note: ClientDocument }): ReactNode {
   const state = useLive(note);
   const isEmpty = useIsEmpty(note);
   const isMissing = state.loaded && isEmpty;
-  // A note that was created offline has content, although none has been loaded.
-  const hasText = state.loaded || !isEmpty;
   useRedirect(note, isMissing);
   const [showsHistory, setShowsHistory] = useState(false);
   const [version, setVersion] = useState<Version>();
   const authors = useAuthors(showsHistory ? note.name : undefined, version);
+  const conflictList = useConflicts(useSession().client, note.name);
+  const { conflicts } = conflictList;
+  const highlights = useMemo(() => [...colorsOf(authors), ...underlinesOf(conflicts)], [authors, conflicts]);
   const exists = state.connection !== "deleted";
-  const editable = exists && !state.readOnly;
   const closeHistory = (): void => {
     setShowsHistory(false);
     setVersion(undefined);
@@ -65,27 +67,46 @@ export function Note({ note }: { note: ClientDocument }): ReactNode {
       </header>
       <article>
         <Problem>{problemOf(state)}</Problem>
-        {!version && <ConflictBanners note={note} />}
+        {!version && <ConflictBanners {...conflictList} />}
         {version && (
           <VersionView key={version.id} {...{ note, version, authors }} onClose={() => setVersion(undefined)} />
         )}
         {/* The editor stays mounted behind a version, so that it keeps its selection and its undo history. */}
-        <div className="page" hidden={version !== undefined}>
-          <h1>{titleOf(note.name)}</h1>
-          {isMissing && exists && <p className="hint">No note has this title. Start writing to create one.</p>}
-          {hasText && (
-            <TextEditor note={note} doc={note.doc} provider={note.provider} editable={editable} authors={authors} />
-          )}
-          {!hasText && state.connection === "offline" && (
-            <p className="hint">This note is not on this device yet. It will load when you are online.</p>
-          )}
-        </div>
+        <Page note={note} isMissing={isMissing} isHidden={version !== undefined} highlights={highlights} />
       </article>
       {exists && showsHistory && (
         <HistoryPanel note={note} authors={authors} selected={version} onSelect={setVersion} />
       )}
       {exists && !showsHistory && <ReviewPanel note={note} review={review} />}
     </main>
+  );
+}
+
+interface PageProps {
+  readonly note: ClientDocument;
+  readonly isMissing: boolean;
+  readonly isHidden: boolean;
+  readonly highlights: readonly Highlight[];
+}
+
+function Page({ note, isMissing, isHidden, highlights }: PageProps): ReactNode {
+  const { connection, loaded, readOnly } = useLive(note);
+  const isEmpty = useIsEmpty(note);
+  // A note that was created offline has content, although none has been loaded.
+  const hasText = loaded || !isEmpty;
+  const exists = connection !== "deleted";
+  const editable = exists && !readOnly;
+  return (
+    <div className="page" hidden={isHidden} onClick={showChoices}>
+      <h1>{titleOf(note.name)}</h1>
+      {isMissing && exists && <p className="hint">No note has this title. Start writing to create one.</p>}
+      {hasText && (
+        <TextEditor note={note} doc={note.doc} provider={note.provider} editable={editable} highlights={highlights} />
+      )}
+      {!hasText && connection === "offline" && (
+        <p className="hint">This note is not on this device yet. It will load when you are online.</p>
+      )}
+    </div>
   );
 }
 
@@ -128,7 +149,7 @@ function problemOf({ connection, saved, storage, error }: DocumentState): string
 }
 
 function Actions({ note, onProofread }: { note: ClientDocument; onProofread: () => void }): ReactNode {
-  const { api } = useSession();
+  const session = useSession();
   const [question, setQuestion] = useState<Question>();
   const download = useAction();
   return (
@@ -138,16 +159,16 @@ function Actions({ note, onProofread }: { note: ClientDocument; onProofread: () 
       </button>
       <IconButton icon={Ellipsis} label="More" popoverTarget="more" />
       <div id="more" className="menu" popover="auto" onClick={(event) => event.currentTarget.hidePopover()}>
-        <button onClick={() => download.run(() => exportMarkdown(api, note))}>
+        <button onClick={() => download.run(() => exportMarkdown(session, note))}>
           <Download /> Export as Markdown
         </button>
-        <button onClick={() => setQuestion(copyOrRename("rename", api, note))}>
+        <button onClick={() => setQuestion(copyOrRename("rename", session, note))}>
           <PenLine /> Rename
         </button>
-        <button onClick={() => setQuestion(copyOrRename("copy", api, note))}>
+        <button onClick={() => setQuestion(copyOrRename("copy", session, note))}>
           <Copy /> Duplicate
         </button>
-        <button onClick={() => setQuestion(deleteNote(api, note))}>
+        <button onClick={() => setQuestion(deleteNote(session, note))}>
           <Trash2 /> Delete
         </button>
       </div>

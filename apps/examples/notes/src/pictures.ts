@@ -5,6 +5,7 @@ import { Node } from "@tiptap/core";
 import { NodeSelection, Plugin } from "@tiptap/pm/state";
 
 const SOURCE = "?file=";
+const SOURCE_IN_MARKDOWN = /(?<=\]\()\?file=([\w~-]+)/g;
 /** How often a picture is requested while it is on its way from another user's device. */
 const RETRY_MS = 2_000;
 
@@ -65,6 +66,34 @@ export function pictures(client: Client, note: ClientDocument, onProblem: (messa
         }),
       ];
     },
+  });
+}
+
+/** Puts the pictures into a note's Markdown as data URLs, because `?file=ID` means nothing outside the application. */
+export async function embedPictures(
+  client: Client,
+  name: string,
+  markdown: string,
+): Promise<{ markdown: string; missing: number }> {
+  const urls = new Map<string, string>();
+  let missing = 0;
+  for (const [source, id] of markdown.matchAll(SOURCE_IN_MARKDOWN)) {
+    try {
+      urls.set(source, await toDataUrl(await fileUrl(client, name, id!)));
+    } catch {
+      missing++;
+    }
+  }
+  return { markdown: markdown.replace(SOURCE_IN_MARKDOWN, (source) => urls.get(source) ?? source), missing };
+}
+
+async function toDataUrl(url: string): Promise<string> {
+  const blob = await (await fetch(url)).blob();
+  return new Promise((resolve, reject) => {
+    const reader = new FileReader();
+    reader.onload = () => resolve(reader.result as string);
+    reader.onerror = () => reject(reader.error!);
+    reader.readAsDataURL(blob);
   });
 }
 

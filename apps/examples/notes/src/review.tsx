@@ -7,7 +7,7 @@ import { IconButton, Problem } from "./controls.tsx";
 import { TextEditor } from "./editor.tsx";
 import { useAction } from "./hooks.ts";
 import { SAVE_TIMEOUT_MS } from "./note-actions.ts";
-import { resultOf } from "./requests.ts";
+import { messageOf, resultOf } from "./requests.ts";
 import { callBackend, useSession } from "./session.ts";
 
 interface Draft {
@@ -28,6 +28,7 @@ export interface Review {
   readonly setStep: (step: Step | undefined) => void;
   readonly start: () => void;
   readonly call: (route: string, body?: object) => Promise<Response>;
+  readonly discard: (draft: Draft) => void;
 }
 
 const ACCEPTED = "The corrections are in the note.";
@@ -37,6 +38,8 @@ export function useReview(note: ClientDocument): Review {
   const [step, setStep] = useState<Step>();
   const call = (route: string, body?: object): Promise<Response> =>
     callBackend(route, { user, name: note.name, ...body });
+  // If this fails, the next proofreading of the note removes the draft.
+  const discard = ({ version }: Draft): void => void call("discard", { version }).catch(console.error);
   const proofread = async (): Promise<void> => {
     let current: Step = { kind: "starting" };
     setStep(current);
@@ -52,28 +55,28 @@ export function useReview(note: ClientDocument): Review {
       advance({ kind: "writing", ...draft });
       const { corrections } = await resultOf<{ corrections: string[] }>(call("proofread", draft));
       if (corrections.length > 0) return advance({ kind: "written", corrections, ...draft });
-      await call("reject", draft);
+      discard(draft);
       advance({ kind: "ended", message: "No mistakes found." });
     } catch (error) {
-      advance({ kind: "ended", message: (error as Error).message });
+      advance({ kind: "ended", message: messageOf(error) });
     }
   };
   const isOpen = step?.kind === "starting" || step?.kind === "writing" || step?.kind === "written";
-  return { step, setStep, call, start: () => void (isOpen || proofread()) };
+  return { step, setStep, call, discard, start: () => void (isOpen || proofread()) };
 }
 
 export function ReviewPanel({ note, review }: { note: ClientDocument; review: Review }): ReactNode {
-  const { step, setStep, call } = review;
+  const { step, setStep, call, discard } = review;
   const { run, error, isBusy } = useAction();
   if (step === undefined) return undefined;
-  const accept = async ({ version }: Draft): Promise<void> => {
-    const bases = await resultOf<object>(call("accept", { version }));
+  const accept = async (draft: Draft): Promise<void> => {
+    const bases = await resultOf<object>(call("accept", { version: draft.version }));
     setStep("baseBefore" in bases ? { kind: "accepted", bases } : { kind: "ended", message: ACCEPTED });
+    discard(draft);
   };
-  const reject = async ({ version }: Draft): Promise<void> => {
-    setStep({ kind: "ended", message: "Rejecting the draft…" });
-    await call("reject", { version });
+  const reject = (draft: Draft): void => {
     setStep({ kind: "ended", message: "The draft was rejected." });
+    discard(draft);
   };
   const undo = async (bases: object): Promise<void> => {
     await call("undo", bases);
@@ -84,7 +87,7 @@ export function ReviewPanel({ note, review }: { note: ClientDocument; review: Re
     <aside className="review" aria-label="Proofreader">
       <header>
         <h2>Proofreader</h2>
-        {isDone && <IconButton icon={X} label="Close" onClick={() => setStep(undefined)} />}
+        {isDone && <IconButton icon={X} label="Close" onClick={() => run(() => setStep(undefined))} />}
       </header>
       <p className="hint">This example follows a script, and calls no language model.</p>
       <p role="status">{describe(step)}</p>
@@ -122,5 +125,5 @@ function DraftText({ note, name }: { note: ClientDocument; name: string }): Reac
     setDraft(opened);
     return () => opened.close();
   }, [client, name]);
-  return draft && <TextEditor note={note} doc={draft.doc} label="Draft" editable={false} authors={undefined} />;
+  return draft && <TextEditor note={note} doc={draft.doc} label="Draft" editable={false} />;
 }

@@ -19,11 +19,16 @@ export interface Session {
   readonly uploads: Uploads;
 }
 
-/** The user's name and the peers' URLs are kept in localStorage, so that the page can start offline. Tokens are not. */
+/** It is kept in localStorage, so that the page can start offline. Tokens are not. */
+interface Account extends Pick<Session, "user" | "peers"> {
+  /** The backend accepts its cookie only together with this key, so deleting the key ends the session, also offline. */
+  readonly key: string;
+}
+
 const ACCOUNT = "notes-account";
 
-/** This tab still has to end the session after the client's logout. */
-let isLoggingOut = false;
+/** The account that this tab is logging out, until its last edits have been sent. */
+let leaving: Account | undefined;
 
 export const SessionContext = createContext<Session | undefined>(undefined);
 
@@ -32,15 +37,14 @@ export function useSession(): Session {
 }
 
 export function resumeSession(): Session | undefined {
-  const account = localStorage.getItem(ACCOUNT);
-  if (account === null) return undefined;
-  const { user, peers } = JSON.parse(account) as Pick<Session, "user" | "peers">;
+  const account = storedAccount();
+  if (account === undefined) return undefined;
+  const { user, peers } = account;
   const client = connect({
     peers,
     token: async () => (await callBackend("token", { user })).text(),
     offline: user,
   });
-  client.on("logout", () => isLoggingOut || location.replace("/"));
   client.on("deleted", (deletion) => recover(client, deletion.name, deletion));
   return { user, peers, client, api: createFetch(client), list: client.list(PREFIX), uploads: uploads(client) };
 }
@@ -57,19 +61,38 @@ export async function logIn(user: string, password: string): Promise<void> {
   localStorage.setItem(ACCOUNT, await (await callBackend("login", { user, password })).text());
 }
 
-/** Sends the last edits, which needs the session, and then ends that. Unsent edits stay for the user's next login. */
-export async function logOut({ client }: Session): Promise<void> {
-  isLoggingOut = true;
-  // The other tabs reload after the logout, and must not connect again.
+/** Ends the session whatever fails. Resolves to a message for the user if anything stays on the device. */
+export async function logOut({ client }: Session): Promise<string | undefined> {
+  leaving = storedAccount();
+  // This comes first, so that the session has ended even if the user closes the tab now.
   localStorage.removeItem(ACCOUNT);
-  await client.logout().catch((error: ClientError) => {
-    if (error.code !== "unsaved") throw error;
-    alert("Some edits could not be sent. They stay on this device until you sign in here again.");
+  try {
+    await client.logout();
+    return undefined;
+  } catch (error) {
+    return (error as ClientError).code === "unsaved"
+      ? "Some edits could not be sent. Sign in again in this browser to send the edits that it has stored."
+      : "Your notes could not be removed from this device. Sign in and out again to remove them.";
+  } finally {
+    leaving = undefined;
+    navigator.sendBeacon("/api/logout");
+  }
+}
+
+/** Listens for the end of the session, also in another tab. The client's own event comes up to ten seconds later. */
+export function onLogout({ client, user }: Session, listener: () => void): void {
+  client.on("logout", listener);
+  addEventListener("storage", ({ key }) => {
+    if (key === ACCOUNT && storedAccount()?.user !== user) listener();
   });
-  await callBackend("logout", {});
-  location.replace("/");
 }
 
 export function callBackend(route: string, body: object): Promise<Response> {
-  return succeeded(fetch(`/api/${route}`, json(body)));
+  const key = (leaving ?? storedAccount())?.key;
+  return succeeded(fetch(`/api/${route}`, json({ key, ...body })));
+}
+
+function storedAccount(): Account | undefined {
+  const account = localStorage.getItem(ACCOUNT);
+  return account === null ? undefined : (JSON.parse(account) as Account);
 }

@@ -11,13 +11,13 @@ import { linkTo, titleOf } from "./names.ts";
 import { newNote } from "./note-actions.ts";
 import { Avatar } from "./people.tsx";
 import { SearchResults } from "./search.tsx";
-import { logOut, useSession } from "./session.ts";
+import { useSession } from "./session.ts";
 import type { Session } from "./session.ts";
 
 /** Older notes are found by searching. */
 const LISTED_MAX = 200;
 
-export function Sidebar({ current }: { current: string | undefined }): ReactNode {
+export function Sidebar({ current, onSignOut }: { current: string | undefined; onSignOut: () => void }): ReactNode {
   const session = useSession();
   const { documents, connection, error } = useLive(session.list);
   const [words, setWords] = useState("");
@@ -67,7 +67,7 @@ export function Sidebar({ current }: { current: string | undefined }): ReactNode
       <footer>
         <Avatar user={session.user} />
         <span>{session.user}</span>
-        <IconButton icon={LogOut} label="Sign out" onClick={() => setQuestion(signOut(session))} />
+        <IconButton icon={LogOut} label="Sign out" onClick={() => setQuestion(signOut(session, current, onSignOut))} />
       </footer>
       {question && <Dialog question={question} onClose={() => setQuestion(undefined)} />}
     </aside>
@@ -85,11 +85,14 @@ function Recent(props: { documents: readonly ListedDocument[]; current: string |
   ));
 }
 
-function signOut(session: Session): Question {
+function signOut({ client }: Session, current: string | undefined, submit: () => void): Question {
+  const note = current === undefined ? undefined : client.open(current);
+  const unsent = note?.state.storage === "failed" ? "are lost, because this browser cannot store them" : "stay here";
+  note?.close();
   return {
     title: "Sign out?",
-    text: "This sends your last edits, and removes your notes from this device.",
+    text: `This sends your last edits, and then removes your notes from this device. Edits that cannot be sent ${unsent}.`,
     button: "Sign out",
-    submit: () => logOut(session),
+    submit,
   };
 }

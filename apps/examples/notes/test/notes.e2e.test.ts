@@ -72,6 +72,34 @@ async function exported(user: Visitor) {
   return readFileSync(await download.path(), "utf8");
 }
 
+/** A further user, for a test that does not depend on the earlier ones. */
+async function arrive(name: string, width = 1100) {
+  const user = await visit(browser, url, { viewport: { width, height: 700 } });
+  onTestFinished(async () => {
+    await user.close();
+    expect(user.errors).toEqual([]);
+  });
+  await signIn(user, name);
+  await soon(() => titles(user)).toContain("Welcome");
+  return user;
+}
+
+async function create(user: Visitor, title: string, text: string) {
+  await press(user, "New note");
+  await answer(user, title);
+  await user.append(text);
+  await soon(() => status(user)).toMatch(/^Saved/);
+}
+
+const pastePicture = ({ editor }: Visitor) =>
+  editor.evaluate(async (element) => {
+    const canvas = new OffscreenCanvas(40, 30);
+    canvas.getContext("2d")!.fillRect(0, 0, 20, 30);
+    const clipboardData = new DataTransfer();
+    clipboardData.items.add(new File([await canvas.convertToBlob()], "seal.png", { type: "image/png" }));
+    element.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
+  });
+
 const textBy = async (user: Visitor, author: string) =>
   (await user.editor.locator(`.author[title="${author}"]`).allTextContents()).join("");
 
@@ -103,7 +131,7 @@ afterAll(async () => {
 });
 
 test("the backend issues tokens and runs jobs only after a login", async () => {
-  for (const route of ["token", "draft", "proofread", "accept", "reject", "undo"]) {
+  for (const route of ["token", "draft", "proofread", "accept", "discard", "undo"]) {
     for (const body of ['{"user":"Ann","name":"notes/Welcome"}', "{}"]) {
       const headers = { "content-type": "application/json" };
       expect((await fetch(`${url}/api/${route}`, { method: "POST", headers, body })).status).toBe(401);
@@ -347,7 +375,8 @@ test("[WEB391] two users who have changed one word choose between their words wi
   await ann.append("5");
   await soon(() => status(ann)).toMatch(/^Saved/);
   await ben.setOffline(false);
-  for (const user of [ann, ben]) await soon(() => conflictOf(user)).toMatch(/^Two people changed one word.*Ann: 105/);
+  for (const user of [ann, ben])
+    await soon(() => conflictOf(user)).toMatch(/^Edits by (Ann and Ben|Ben and Ann) .*Ann: 105/);
   expect(await conflictOf(ann)).toContain("Ben: 100");
   await press(ann, "Ben: 100");
   for (const user of [ann, ben])
@@ -370,7 +399,8 @@ test.for(["browser", "both", "down"] as const)(
     await sleep(HANG_MS);
     await ben.append("0");
     await release();
-    for (const user of [ann, ben]) await soon(() => conflictOf(user)).toMatch(/^Two people changed one word.*Ann: 105/);
+    for (const user of [ann, ben])
+      await soon(() => conflictOf(user)).toMatch(/^Edits by (Ann and Ben|Ben and Ann) .*Ann: 105/);
     expect(await conflictOf(ann)).toContain("Ben: 100");
     await press(ann, "Ben: 100");
     for (const user of [ann, ben])
@@ -451,13 +481,7 @@ test("[ATT12] a picture that is pasted offline survives a reload, and reaches ot
   for (const user of [ann, ben]) await open(user, "Reading list");
   await ann.setOffline(true);
   await ann.append(" ");
-  await ann.editor.evaluate(async (element) => {
-    const canvas = new OffscreenCanvas(40, 30);
-    canvas.getContext("2d")!.fillRect(0, 0, 20, 30);
-    const clipboardData = new DataTransfer();
-    clipboardData.items.add(new File([await canvas.convertToBlob()], "seal.png", { type: "image/png" }));
-    element.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
-  });
+  await pastePicture(ann);
   await ann.page.keyboard.type("Seal");
   await soon(() => width(ann)).toBe(40);
   await soon(() => status(ann)).toBe("On this device only");
@@ -466,7 +490,7 @@ test("[ATT12] a picture that is pasted offline survives a reload, and reaches ot
   await ann.setOffline(false);
   await soon(() => status(ann)).toMatch(/^Saved/);
   await soon(() => width(ben)).toBe(40);
-  expect(await exported(ben)).toMatch(/!\[seal\.png\]\(\?file=\w+\)\s+Seal/);
+  expect(await exported(ben)).toMatch(/!\[seal\.png\]\(data:image\/png;base64,[^)]+\)\s+Seal/);
   for (const user of [ann, ben]) await open(user, "Welcome");
 });
 
@@ -502,4 +526,83 @@ test("signing out removes the notes from the browser", async () => {
   await press(ann, "Sign out");
   await ann.page.getByRole("heading", { name: "Yarrow Notes" }).waitFor();
   expect(await copies()).toBe(0);
+});
+
+test("[APP1800] signing out offline shows the login page in all tabs, ends the session, and keeps unsent edits", async () => {
+  const eve = await arrive("Eve", 360);
+  await create(eve, "Diary", "Dear diary");
+  const other = await eve.page.context().newPage();
+  await other.goto(eve.page.url());
+  await other.getByText("Dear diary").waitFor();
+  await eve.setOffline(true);
+  await eve.append(", a secret");
+  await eve.page.getByRole("link", { name: "All notes" }).click();
+  await press(eve, "Sign out");
+  await press(eve, "Sign out");
+  // The notes are gone while the client is still trying to send them.
+  await other.getByLabel("Password").waitFor();
+  expect(await eve.page.locator("#app").textContent()).toBe("Sending your last edits and signing out…");
+  await eve.page.getByText("Some edits could not be sent.").waitFor();
+  await eve.setOffline(false);
+  const body = { user: "Eve" };
+  expect((await eve.page.request.post(`${url}/api/token`, { data: body })).status()).toBe(401);
+  await other.close();
+  await signIn(eve, "Eve");
+  await open(eve, "Diary");
+  await soon(() => status(eve)).toMatch(/^Saved/);
+  expect(await exported(eve)).toBe("Dear diary, a secret\n");
+});
+
+test("[APP1801] an export contains its pictures, and reports one that it cannot load", async () => {
+  const fay = await arrive("Fay");
+  await create(fay, "Album", "Seal");
+  await pastePicture(fay);
+  await fay.editor.locator("img[src]").waitFor();
+  await fay.editor.evaluate((element) =>
+    element.editor.commands.insertContentAt(0, { type: "image", attrs: { src: "?file=lost" } }),
+  );
+  const [, source] = /!\[seal\.png\]\((data:[^)]+)\)/.exec(await exported(fay))!;
+  const widthOf = async (src: string) => (await createImageBitmap(await (await fetch(src)).blob())).width;
+  expect(await fay.page.evaluate(widthOf, source!)).toBe(40);
+  await fay.page.getByText("The file lacks 1 of the note's pictures").waitFor();
+});
+
+test("[APP1802] a word that three users have changed is underlined, names them, and is not called hidden", async () => {
+  const users = await Promise.all([arrive("Gil"), arrive("Hal"), arrive("Ida", 360)]);
+  const [gil, hal, ida] = users;
+  await create(gil, "Drops", "Give 1");
+  for (const user of [hal, ida]) {
+    await open(user, "Drops");
+    await soon(user.text).toBe("Give 1");
+    await user.setOffline(true);
+  }
+  for (const [index, user] of users.entries()) await user.append(String(index + 2));
+  await soon(() => status(gil)).toMatch(/^Saved/);
+  for (const user of [hal, ida]) await user.setOffline(false);
+  await soon(() => conflictOf(ida)).toMatch(/^Edits by (Gil|Hal|Ida), (Gil|Hal|Ida) and (Gil|Hal|Ida) changed/);
+  const underlined = () => ida.editor.locator("[data-word]").allTextContents();
+  await soon(async () => (await underlined()).join("")).toMatch(/^1[234]{3}$/);
+  expect(await ida.page.evaluate(() => document.documentElement.scrollWidth)).toBe(360);
+  await soon(() => gil.page.locator("nav .conflict").allTextContents()).toEqual(["DropsHas conflicting edits"]);
+  await press(ida, "Hal: 13");
+  for (const user of users)
+    await soon(async () => [await user.text(), await conflictOf(user)]).toEqual(["Give 13", ""]);
+  expect(await underlined()).toEqual([]);
+});
+
+test("[APP1803] Accept can be repeated after a lost response, and a failed Reject blocks nothing", async () => {
+  const jo = await arrive("Jo");
+  await create(jo, "Typos", "teh end");
+  await press(jo, "Proofread");
+  await soon(() => reviewOf(jo)).toBe("teh → the");
+  await jo.page.route("**/api/discard", (route) => route.abort(), { times: 1 });
+  await press(jo, "Reject");
+  await soon(() => reviewOf(jo)).toBe("The draft was rejected.");
+  await press(jo, "Proofread");
+  await jo.page.route("**/api/accept", (route) => route.fetch().then(() => route.abort()), { times: 1 });
+  await press(jo, "Accept");
+  expect(await jo.page.getByRole("alert").textContent()).toContain("This needs a connection.");
+  await press(jo, "Accept");
+  await soon(() => reviewOf(jo)).toBe("The corrections are in the note.");
+  await soon(jo.text).toBe("the end");
 });
