@@ -1,7 +1,7 @@
 /** Runs a ship and its office in one process. Each site has a peer, and serves the page on a port of its own. */
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import * as http from "node:http";
 import * as https from "node:https";
 import type { AddressInfo } from "node:net";
@@ -24,13 +24,16 @@ const tls = options.cert && { cert: readFileSync(options.cert), key: readFileSyn
 
 const FILES = new Map([
   ["/", { file: "index.html", type: "text/html" }],
+  ["/style.css", { file: "style.css", type: "text/css" }],
   ["/page.js", { file: "dist/page.js", type: "text/javascript" }],
   ["/service-worker.js", { file: "service-worker.js", type: "text/javascript" }],
 ]);
 
 const codeFile = join(options.data, "code");
 mkdirSync(options.data, { recursive: true });
-if (!existsSync(codeFile)) writeFileSync(codeFile, randomBytes(12).toString("hex"), { mode: 0o600 });
+// An interrupted first start can leave an empty file, and an empty code would admit everyone.
+if (!statSync(codeFile, { throwIfNoEntry: false })?.size)
+  writeFileSync(codeFile, randomBytes(12).toString("hex"), { mode: 0o600 });
 const code = readFileSync(codeFile, "utf8");
 
 /** The crew shares one access code. A real application would look up a session or verify a signed token here. */
@@ -70,7 +73,9 @@ async function serve(site: Peer, port: number): Promise<string> {
   const server = tls ? https.createServer(tls) : http.createServer();
   server.on("upgrade", (request, socket, head) => site.handleUpgrade(request, socket, head));
   server.on("request", (request, response) => {
-    const page = FILES.get(request.url!.split("?")[0]!);
+    // A browser gets the page at any address, so that a mistyped one does not show an error of the API.
+    const isVisit = request.headers.accept?.startsWith("text/html");
+    const page = FILES.get(isVisit ? "/" : request.url!.split("?")[0]!);
     if (page) response.setHeader("content-type", page.type).end(readFileSync(join(import.meta.dirname, page.file)));
     else if (request.url === "/link") answerLink(site, request, response).catch(() => response.destroy());
     else site.handleRequest(request, response);

@@ -1,9 +1,9 @@
 /** Caches the page, so that it loads offline. The Yarrow client stores the records and photos themselves. */
-const FILES = ["/", "/page.js"];
+const FILES = ["/", "/style.css", "/page.js"];
 
 self.addEventListener("install", (event) => event.waitUntil(refresh()));
 self.addEventListener("fetch", (event) => {
-  const { pathname } = new URL(event.request.url);
+  const pathname = event.request.mode === "navigate" ? "/" : new URL(event.request.url).pathname;
   if (!FILES.includes(pathname)) return;
   event.respondWith(caches.match(pathname).then((cached) => cached ?? fetch(event.request)));
   // A weak signal must not delay the page, so a new release is fetched now and shown on the next visit.

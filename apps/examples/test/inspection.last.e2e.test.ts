@@ -5,7 +5,7 @@ import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { connect } from "@yarrow/core/client";
 import { collection } from "@yarrow/core/client/collection";
-import { expect, it, onTestFinished } from "vitest";
+import { beforeAll, expect, it, onTestFinished } from "vitest";
 import { temporaryFolder, until } from "@yarrow/core/test/peers.ts";
 import { launchBrowser } from "@yarrow/browsers/chromium";
 
@@ -34,9 +34,10 @@ const ROUND = TAGS.filter((_, index) => index < FATES.length || index % 40 === 3
 const fateOf = (tag) => FATES[TAGS.indexOf(tag)];
 const namesOf = (tag) => ["", "-ship", "-office"].map((suffix) => `equipment/${tag}${suffix}`);
 
-async function startSites() {
-  execFileSync("npm", ["run", "--silent", "build:inspection"], { cwd: examples });
-  const flags = ["--port", "0", "--data", temporaryFolder(), "--records", String(RECORDS)];
+beforeAll(() => void execFileSync("npm", ["run", "--silent", "build:inspection"], { cwd: examples }));
+
+async function startSites(records = RECORDS) {
+  const flags = ["--port", "0", "--data", temporaryFolder(), "--records", String(records)];
   const server = spawn(process.execPath, ["inspection/server.ts", ...flags], {
     cwd: examples,
     stdio: ["ignore", "pipe", "inherit"],
@@ -55,16 +56,14 @@ async function startSites() {
   throw new Error("the server did not start");
 }
 
+const press = (page, name) => page.getByRole("button", { name, exact: true }).last().click();
+
 async function openPhone(browser, site, user, check) {
   const context = await browser.newContext({ viewport: { width: 360, height: 740 }, isMobile: true, hasTouch: true });
   const page = await context.newPage();
   const errors = [];
   page.setDefaultTimeout(240_000);
   page.on("pageerror", (error) => errors.push(error.message));
-  page.on("dialog", (dialog) => {
-    if (dialog.type() === "alert") errors.push(dialog.message());
-    return dialog.accept(dialog.message() === "Your name" ? user : "P-1");
-  });
   // The browser's offline mode can let the first requests after a reload through.
   await page.addInitScript(() => {
     const { fetch: send } = window;
@@ -78,7 +77,9 @@ async function openPhone(browser, site, user, check) {
     await context.setOffline(isOffline);
   };
   await page.goto(site.url);
-  await page.getByText(`Showing 50 of ${RECORDS}`).waitFor();
+  await page.getByLabel("Name").fill(user);
+  await press(page, "Sign in");
+  await page.getByText("Showing").waitFor();
   await page.evaluate(() => navigator.serviceWorker.ready);
   const go = (tag) => page.evaluate((tag) => (location.hash = tag), tag);
   return { page, user, check, errors, go, setOffline };
@@ -99,7 +100,7 @@ async function inspect({ user, check, work }) {
     button.click();
     await settle(() => button.ariaPressed === "true");
     if (!isDetailed) continue;
-    const [, note, camera] = document.querySelectorAll("main input");
+    const [, note, camera] = document.querySelectorAll("main :is(input, textarea)");
     note.focus();
     document.execCommand("insertText", false, `${user} on ${tag}`);
     const canvas = new OffscreenCanvas(320, 120);
@@ -179,7 +180,8 @@ it("[REC5] two offline inspectors at two cut-off sites lose no change and no pho
     for (const tag of deleted) {
       await go(tag);
       await page.getByRole("heading", { name: tag }).waitFor();
-      await page.getByRole("button", { name: "Delete" }).click();
+      await press(page, "Delete");
+      await press(page, "Delete");
       await page.getByRole("searchbox").waitFor();
     }
     await page.getByText("Offline, changes waiting").waitFor();
@@ -214,13 +216,15 @@ it("[REC5] two offline inspectors at two cut-off sites lose no change and no pho
   const restore = ann.page.getByRole("region").filter({ hasText: `ann on ${deleted}` });
   await restore.getByRole("img", { name: "Photo by ann" }).first().waitFor();
   await restore.first().getByRole("button", { name: "Restore" }).click();
-  await bob.page.locator('main > img[alt="Photo by ann"]').waitFor();
+  await bob.page.locator('.photos img[alt="Photo by ann"]').waitFor();
   await bob.page.waitForFunction(() => [...document.images].every(({ naturalWidth }) => naturalWidth === 320));
 
   // The note that has lost is shown on the other phone, and follows a new tag together with the photos.
   await ann.go(TAGS[0]);
   await ann.page.getByRole("heading", { name: TAGS[0] }).waitFor();
   await ann.page.getByRole("button", { name: "Change the tag" }).click();
+  await ann.page.getByLabel("New tag").fill("P-1");
+  await press(ann.page, "Change");
   await bob.go("P-1");
   const conflict = bob.page.getByRole("region", { name: "Conflict in P-1" });
   await conflict.locator("q").nth(1).waitFor();
@@ -256,4 +260,88 @@ it("[REC5] two offline inspectors at two cut-off sites lose no change and no pho
   await ann.page.reload();
   await marked.waitFor();
   expect([...ann.errors, ...bob.errors]).toEqual([]);
+});
+
+async function startSmall() {
+  const [ship] = await startSites(3);
+  const browser = await launchBrowser();
+  onTestFinished(() => browser.close());
+  const phone = await openPhone(browser, ship, "ann");
+  const stored = async (tag) => (await ship.request(`/documents/equipment/${tag}?format=json`)).json();
+  return { ...phone, ship, stored };
+}
+
+async function takePhoto(page) {
+  const buffer = await page.screenshot({ clip: { x: 0, y: 0, width: 40, height: 30 } });
+  await page.getByLabel("Take a photo").setInputFiles({ name: "seal.png", mimeType: "image/png", buffer });
+  await page.locator(".photos img").waitFor();
+}
+
+it("[APP1804] a refusal moves no field, its discard names all that goes, and a photo can be removed", async () => {
+  const { page, go, setOffline, stored, errors } = await startSmall();
+  const before = await stored("E0001");
+  await go("E0001");
+  const note = page.getByLabel("Note");
+  const place = await note.boundingBox();
+  await setOffline(true);
+  await page.getByLabel("Title").fill("");
+  await note.fill("The seal leaks");
+  await page.getByRole("group", { name: "seal" }).getByText("Failed").click();
+  await takePhoto(page);
+  await setOffline(false);
+  await page.getByRole("alert").getByText("The title must not be blank.").waitFor();
+  expect(await note.boundingBox()).toEqual(place);
+  await press(page, "Discard…");
+  await page.locator("dialog img").waitFor();
+  expect((await page.locator("dialog tbody tr").allTextContents()).sort()).toEqual([
+    "noteEmptyThe seal leaks",
+    "photoEmpty",
+    "sealEmptyFailed",
+    "titleBallast pump, deck 1Empty",
+  ]);
+  await press(page, "Discard");
+  await page.getByText("Online, saved on the ship").waitFor();
+  expect(await stored("E0001")).toEqual(before);
+
+  for (const isOffline of [false, true]) {
+    await setOffline(isOffline);
+    await takePhoto(page);
+    if (!isOffline) await page.getByText("Online, saved on the ship").waitFor();
+    await press(page, "Remove");
+    await press(page, "Remove");
+    await page.locator(".photos figure").waitFor({ state: "detached" });
+    await setOffline(false);
+    await page.getByText("Online, saved on the ship").waitFor();
+    expect(JSON.stringify(await stored("E0001"))).not.toContain("ann");
+  }
+  expect(errors).toEqual([]);
+});
+
+it("[APP1805] a wrong code or address leaves the page usable", async () => {
+  const { page, go, ship, errors } = await startSmall();
+  await page.goto(`${ship.origin}/no/such/page?code=wrong`);
+  await page.getByText("Online, saved on the ship").waitFor();
+  for (const [tag, message] of [
+    ["%", "No equipment has the tag “%”"],
+    ["x".repeat(300), "This address has no valid tag"],
+    ["P-9", "No equipment has the tag “P-9”"],
+  ]) {
+    await go(tag);
+    await page.getByText(message).waitFor();
+  }
+  await press(page, "Add equipment with this tag");
+  await page.getByLabel("Title").fill("Bilge pump");
+  await press(page, "Add");
+  await page.getByRole("heading", { name: "P-9", exact: true }).waitFor();
+
+  // The site has a new code, and the address still has a wrong one.
+  await page.evaluate(() => localStorage.setItem("code", "outdated"));
+  await page.reload();
+  await press(page, "Sign in");
+  await page.getByText("The access code is wrong.").waitFor();
+  await page.getByLabel("Access code").fill(new URL(ship.url).searchParams.get("code"));
+  await press(page, "Sign in");
+  await page.getByText("Online, saved on the ship").waitFor();
+  expect(await page.getByLabel("Title").inputValue()).toBe("Bilge pump");
+  expect(errors).toEqual([]);
 });
