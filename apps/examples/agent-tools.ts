@@ -12,14 +12,23 @@ export interface Tool {
   readonly run: (input: Readonly<Record<string, string>>) => Promise<string>;
 }
 
+const TIMEOUT_MS = 60_000;
+
 /** The token decides which documents the agent may use, and names the author of its edits. */
 export function documentTools(url: string, token: string): readonly Tool[] {
   const request = async (name: string, format: string, body?: object): Promise<string> => {
-    const response = await fetch(`${url}/documents/${encodeURIComponent(name)}?format=${format}`, {
-      headers: { authorization: `Bearer ${token}`, "content-type": "application/json" },
-      ...(body && { method: "PATCH", body: JSON.stringify(body) }),
-    });
-    return `${response.ok ? "" : "Failed: "}${await response.text()}`;
+    try {
+      const response = await fetch(`${url}/documents/${encodeURIComponent(name)}?format=${format}`, {
+        headers: { authorization: `Bearer ${token}`, "content-type": "application/json" },
+        signal: AbortSignal.timeout(TIMEOUT_MS),
+        ...(body && { method: "PATCH", body: JSON.stringify(body) }),
+      });
+      return `${response.ok ? "" : "Failed: "}${await response.text()}`;
+    } catch (error) {
+      // Repeating an insertion that has been applied would insert its text twice.
+      const advice = body ? "The edit may have been applied, so read the document before you repeat it." : "Try again.";
+      return `Failed: the server did not answer (${(error as Error).message}). ${advice}`;
+    }
   };
   return [
     {

@@ -9,10 +9,11 @@
  * Browsers edit the same notes with the stock y-websocket provider on the peer's own address.
  * Run it: `node notes-service.ts ./data 8080`
  */
+import { once } from "node:events";
 import { createServer } from "node:http";
 import type { IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
-import { pathToFileURL } from "node:url";
+import { text } from "node:stream/consumers";
 import { YarrowError, createPeer } from "@yarrow/core";
 import type { Peer, PeerOptions } from "@yarrow/core";
 
@@ -24,18 +25,22 @@ export interface NotesService extends AsyncDisposable {
 }
 
 export async function startNotesService(options: PeerOptions, port = 0): Promise<NotesService> {
-  const peer = await createPeer(options);
+  // If the server cannot listen, this closes the peer and releases its data folder.
+  await using starting = new AsyncDisposableStack();
+  const peer = starting.use(await createPeer(options));
   const server = createServer((request, response) => {
     handle(peer, request).then(
       ({ status, body }) =>
         response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body)),
       (error: unknown) => {
-        const status = error instanceof YarrowError && error.code === "YARROW_NAME_INVALID" ? 400 : 500;
-        response.writeHead(status).end(error instanceof Error ? error.message : "failed");
+        const isBadName =
+          error instanceof URIError || (error instanceof YarrowError && error.code === "YARROW_NAME_INVALID");
+        response.writeHead(isBadName ? 400 : 500).end(error instanceof Error ? error.message : "failed");
       },
     );
   });
-  await new Promise<void>((resolve) => server.listen(port, "127.0.0.1", resolve));
+  await once(server.listen(port, "127.0.0.1"), "listening");
+  starting.move();
   return {
     url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`,
     peer,
@@ -58,7 +63,7 @@ async function handle(peer: Peer, request: IncomingMessage): Promise<{ status: n
       return { status: 200, body: { name, text: note.roots["body"]?.value } };
     }
     case "POST": {
-      const line = await readText(request);
+      const line = await text(request);
       await using note = await peer.open(name);
       const body = note.doc.getText("body");
       body.insert(body.length, `${line}\n`);
@@ -74,13 +79,7 @@ async function handle(peer: Peer, request: IncomingMessage): Promise<{ status: n
   }
 }
 
-async function readText(request: IncomingMessage): Promise<string> {
-  const chunks: Buffer[] = [];
-  for await (const chunk of request) chunks.push(chunk as Buffer);
-  return Buffer.concat(chunks).toString("utf8");
-}
-
-if (import.meta.url === pathToFileURL(process.argv[1] ?? "").href) {
+if (import.meta.main) {
   const [data = "./data", port = "8080"] = process.argv.slice(2);
   const service = await startNotesService({ data, listen: "127.0.0.1:4321" }, Number(port));
   console.log(`notes on ${service.url}/notes, browsers and peers on ${service.peer.url}`);

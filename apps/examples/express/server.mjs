@@ -18,7 +18,7 @@ app.get("/", (request, response) => response.send("my pages"));
 
 // Without `noServer`, the chat server would reject all other WebSocket requests.
 const chat = new WebSocketServer({ noServer: true });
-chat.on("connection", (socket) => socket.on("message", (text) => socket.send(text)));
+chat.on("connection", (socket) => socket.on("error", console.error).on("message", (text) => socket.send(text)));
 
 // Express does not handle WebSockets, so route them on the underlying server.
 const server = createServer(app);

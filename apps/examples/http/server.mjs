@@ -17,7 +17,7 @@ const server = createServer((request, response) => {
 
 // Without `noServer`, the chat server would reject all other WebSocket requests.
 const chat = new WebSocketServer({ noServer: true });
-chat.on("connection", (socket) => socket.on("message", (text) => socket.send(text)));
+chat.on("connection", (socket) => socket.on("error", console.error).on("message", (text) => socket.send(text)));
 
 server.on("upgrade", (request, socket, head) => {
   if (request.url.startsWith("/notes")) peer.handleUpgrade(request, socket, head);

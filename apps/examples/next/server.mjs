@@ -21,7 +21,7 @@ const server = createServer((request, response) => {
 
 // Without `noServer`, the chat server would reject all other WebSocket requests.
 const chat = new WebSocketServer({ noServer: true });
-chat.on("connection", (socket) => socket.on("message", (text) => socket.send(text)));
+chat.on("connection", (socket) => socket.on("error", console.error).on("message", (text) => socket.send(text)));
 
 // Next.js handles its own hot-reload WebSocket. It also closes any WebSocket whose path matches one of its pages, so no
 // page may start with /notes.

@@ -21,7 +21,7 @@ from contextlib import contextmanager
 from html import escape
 from http.server import BaseHTTPRequestHandler, HTTPServer, ThreadingHTTPServer
 from pathlib import Path
-from urllib.parse import parse_qsl, quote
+from urllib.parse import parse_qsl, quote, unquote
 from urllib.request import ProxyHandler, Request, build_opener
 
 HERE = Path(__file__).resolve().parent
@@ -31,17 +31,20 @@ SIGNING_KEY = secrets.token_bytes(32)  # The daemon signs its requests with it.
 BACKEND_TOKEN = secrets.token_urlsafe(32)  # The daemon accepts it without asking this application.
 FORM_BYTES_MAX = 256 * 1024
 HOOK_BYTES_MAX = 96 * 1024 * 1024  # A store has the whole page, as Yjs bytes and as Markdown.
+REVOKE_ATTEMPTS = 8  # With doubling pauses, they cover about two minutes.
 
 USERS = ["ann", "bob", "cy"]
 ROLES = {"owner": "manage", "editor": "write", "guest": "read"}
 
 SCHEMA = """
+BEGIN;
 CREATE TABLE pages (name TEXT PRIMARY KEY, markdown TEXT NOT NULL, ydoc BLOB);
 CREATE TABLE roles (page TEXT, user TEXT, role TEXT NOT NULL, PRIMARY KEY (page, user));
 CREATE TABLE contributors (page TEXT, user TEXT, PRIMARY KEY (page, user));
 CREATE TABLE sessions (id TEXT PRIMARY KEY, user TEXT NOT NULL);
 INSERT INTO pages (name, markdown) VALUES ('welcome', '# Welcome' || char(10, 10) || 'This page comes from the **SQL database**.');
 INSERT INTO roles VALUES ('welcome', 'ann', 'owner'), ('welcome', 'bob', 'editor'), ('welcome', 'cy', 'guest');
+COMMIT;
 """
 
 
@@ -87,7 +90,17 @@ def call_yarrow(path, body=None, content_type="application/json"):
 
 def revoke(**selection):
     """Runs in the background, because the daemon calls this application before it answers."""
-    threading.Thread(target=call_yarrow, args=["/revoke", json.dumps(selection).encode()]).start()
+
+    def send():
+        # The database has changed already, but the user stays connected until this succeeds or the grant expires.
+        for attempt in range(REVOKE_ATTEMPTS):
+            try:
+                return call_yarrow("/revoke", json.dumps(selection).encode())
+            except OSError as error:
+                print(f"Revoking {selection} failed: {error}", file=sys.stderr)
+                time.sleep(2**attempt)
+
+    threading.Thread(target=send, daemon=True).start()
 
 
 # The hooks. Each returns a status, and optionally a content type, a body and headers.
@@ -182,7 +195,7 @@ def editor(user, page, role):
 class Handler(BaseHTTPRequestHandler):
     def do_GET(self):
         user = user_of(self.headers["Cookie"])
-        page = self.path.removeprefix("/pages/")
+        page = unquote(self.path.removeprefix("/pages/"))
         if self.path == "/":
             self.respond(*home(user))
         elif self.path == "/editor.js":
@@ -212,14 +225,15 @@ class Handler(BaseHTTPRequestHandler):
 
     def submit(self, form):
         user = user_of(self.headers["Cookie"])
-        page = self.path.removeprefix("/pages/")
+        page = unquote(self.path.removeprefix("/pages/"))
         if self.path == "/login" and form.get("user") in USERS:  # A real application checks a password here.
             session = secrets.token_urlsafe(32)
             sql("INSERT INTO sessions VALUES (?, ?)", session, form["user"])
             self.redirect("/", {"Set-Cookie": f"wiki_session={session}; Path=/; HttpOnly; SameSite=Lax"})
-        elif self.path == "/logout" and user:
-            sql("DELETE FROM sessions WHERE user = ?", user)
-            revoke(user=user)
+        elif self.path == "/logout":
+            if user:  # Another tab may have signed out already.
+                sql("DELETE FROM sessions WHERE user = ?", user)
+                revoke(user=user)
             self.redirect("/")
         elif role_of(user, page) == "owner" and form.get("user") in USERS:
             # The database changes first, because the daemon asks again as soon as it gets the revocation.

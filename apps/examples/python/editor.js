@@ -23,8 +23,14 @@ const editor = new Editor({
   ],
 });
 
+// This page stores nothing, so leaving it would lose the edits that were typed without a connection.
+let hasUnsentEdits = false;
+doc.on("update", () => (hasUnsentEdits ||= !provider.wsconnected));
+addEventListener("beforeunload", (event) => hasUnsentEdits && event.preventDefault());
+
 provider.on("sync", (isSynced) => {
   if (!isSynced) return;
+  hasUnsentEdits = false;
   state.textContent = "connected";
   editor.setEditable(role !== "guest", false);
 });

@@ -41,6 +41,7 @@ app.patch("/settings", async (request, response) => {
 app.use((error, request, response, next) => {
   if (error.code === "YARROW_PEER_CLOSED") response.set({ "retry-after": "1", connection: "close" }).sendStatus(503);
   else if (error.code === "YARROW_COPIES_MISSING") response.sendStatus(504);
+  else if (error.code === "YARROW_WRITE_REFUSED") response.status(422).json({ error: error.reason });
   else next(error);
 });
 const server = createServer(app);

@@ -11,4 +11,6 @@ it("an agent's tools edit a passage, and tell the agent why an edit failed", asy
   expect(await edit.run({ name, find: " on ", replace: " by " })).toMatch(/^Failed: .*in lines 1 and 3/);
   expect(await edit.run({ name, find: "on **Monday**", replace: "by *Friday*" })).toContain('"changed":true');
   expect(await read.run({ name })).toBe("Ship by *Friday*.\n\nTest on Sunday.\n");
+  await peer.close();
+  expect(await edit.run({ name, find: "Ship", replace: "Sail" })).toMatch(/^Failed: .*may have been applied/);
 });

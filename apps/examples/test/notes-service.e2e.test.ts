@@ -22,4 +22,10 @@ it("[API14] the notes service serves notes over HTTP and to browsers, and keeps 
   expect((await fetch(`${again.url}/notes/groceries/week%201`, { method: "DELETE" })).status).toBe(200);
   expect((await fetch(`${again.url}/notes/groceries/week%201`)).status).toBe(404);
   expect((await fetch(`${again.url}/notes/${"x".repeat(300)}`, { method: "POST", body: "y" })).status).toBe(400);
+  expect((await fetch(`${again.url}/notes/%`)).status).toBe(400);
+
+  // A start that fails releases its folder.
+  const other = { data: temporaryFolder() };
+  await expect(startNotesService(other, Number(new URL(again.url).port))).rejects.toThrow("EADDRINUSE");
+  await (await startNotesService(other))[Symbol.asyncDispose]();
 });

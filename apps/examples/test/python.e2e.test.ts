@@ -103,5 +103,7 @@ it("[APP12] with one worker, the wiki stores 100 changed pages while new users c
   const body = new URLSearchParams();
   await fetch(`${wiki.url}/logout`, { method: "POST", headers: as(names[0]), body });
   await until(() => guests[0].closes[0] === 4401);
+  const again = await fetch(`${wiki.url}/logout`, { method: "POST", headers: as(names[0]), body });
+  expect(again.url).toBe(`${wiki.url}/`);
   expect(guests.slice(1).flatMap(({ closes }) => closes)).toEqual([]);
 });

@@ -67,6 +67,11 @@ it.each(sweep(["http", "express", "fastify"]))(
   async (example) => {
     const http = await start(example);
     const ws = http.replace("http", "ws");
+    // A text frame that is not UTF-8 ends only its own connection.
+    const faulty = new WebSocket(`${ws}/chat`);
+    await once(faulty, "open");
+    faulty.send(Buffer.of(0xff), { binary: false });
+    await once(faulty, "close");
     await useAll(http, ws);
     expect(await hear(`${ws}/chat`, "hello")).toBe("hello");
   },

@@ -102,6 +102,8 @@ async function replaceUnderLoad(startBeside, mails) {
   let serving = [await startBeside([])];
   expect(await settingsAt(serving[0])).toEqual({ signups: "closed" });
   expect(await get(serving[0], "settings")).toBe(404);
+  const negative = { method: "PUT", headers: { "content-type": "application/json" }, body: '{"total":-1}' };
+  expect((await fetch(`${serving[0].url}/records/orders/refund`, negative)).status).toBe(422);
   await changeSettings(serving[0], { signups: "open" });
   for (let order = 0; order < 20; order++) await put(serving[0], `orders/${order}`, { order });
   await until(() => mails().length === 20);
