@@ -95,6 +95,13 @@ export const RECORD_INLINE_BYTES_MAX = 65_536;
 export const FOLLOWED_EDITS_MAX = 500;
 /** How long a peer may be silent beyond the time that it may wait. It grows by this whenever all peers time out. */
 export const SILENCE_MS = 5_000;
+/** How long an open response may stay silent after its peer has answered a later request. It is then being held back. */
+export const HELD_BACK_MS = 1_000;
+/** How long a client uses ordinary polls at a peer whose responses cannot stay open. An upgrade or a new network may end that. */
+export const UNSUPPORTED_POLLING_MS = 3_600_000;
+/** The growth of an open response's delay at which its device is behind, and how long that then uses ordinary polls. */
+export const BEHIND_MS = 2_000;
+export const BEHIND_POLLING_MS = 30_000;
 /** A larger request body is sent in parts: their size until the line has been measured, the smallest and the largest. */
 export const BODY_PART_BYTES = 65_536;
 export const BODY_PART_BYTES_MIN = 16_384;

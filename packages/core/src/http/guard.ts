@@ -28,6 +28,8 @@ export interface HttpRequest {
   readonly takeArrived?: ((length: number) => Uint8Array | undefined) | undefined;
   /** Reports bytes of an authorized body, so that the server does not time the request out. */
   readonly progressed?: ((bytes: number) => void) | undefined;
+  /** Adds bytes to a streamed response that has begun. Returns false, and sends nothing, if its reader is behind. */
+  readonly push?: ((bytes: Uint8Array) => boolean) | undefined;
   /** Whether the embedding program has taken some or all of the body. */
   wasRead(): boolean;
   /** The parts of the request that are passed to `authorize`. */
@@ -48,6 +50,8 @@ export interface Demand {
   readonly isSession?: boolean | undefined;
   /** See `Route.isRead`. */
   readonly isRead?: boolean | undefined;
+  /** See `Route.grantMsMax`. */
+  readonly grantMsMax?: number | undefined;
   /** Aborted when the request is over. */
   readonly done: AbortSignal;
   /** Ends the request because its credential is no longer sufficient. */
@@ -60,6 +64,8 @@ export interface Admitted extends Caller {
 }
 
 export interface GrantWatch {
+  /** Whether the grant holds without another answer of `authorize`. */
+  readonly isCurrent: boolean;
   /** Reauthorizes the caller if the grant has run out or is suspended, and calls `Demand.revoke` if that fails. */
   renew(): Promise<void>;
   /** Resolves to an error if a revocation has matched the request, and the caller may no longer read. */
@@ -111,13 +117,13 @@ export class RequestAccess {
     request: HttpRequest,
     right: Right,
     scope: Scope,
-    { route, history, isSession, isRead }: Pick<Demand, "route" | "history" | "isSession" | "isRead">,
+    traits: Pick<Demand, "route" | "history" | "isSession" | "isRead" | "grantMsMax">,
   ): Promise<Caller> {
     const revoke = (reason: HttpError): void => this.#ended.abort((this.#revocation ??= reason));
-    const demand: Demand = { right, scope, route, history, isSession, isRead, done: this.#done, revoke };
+    const demand: Demand = { right, scope, ...traits, done: this.#done, revoke };
     const admitted = await this.#guard.admit(request, demand);
     if (!includes(admitted.right, right)) throw this.#guard.refuse(right);
-    if (history === true && admitted.history === false) throw refuseHistory();
+    if (traits.history === true && admitted.history === false) throw refuseHistory();
     this.#admitted.push(admitted);
     return admitted;
   }
@@ -138,6 +144,11 @@ export class RequestAccess {
   async confirm(): Promise<void> {
     for (const { watch } of this.#admitted) await watch?.renew();
     if (this.#revocation !== undefined) throw this.#revocation;
+  }
+
+  /** Whether {@link confirm} would pass without waiting. */
+  get isConfirmed(): boolean {
+    return this.#revocation === undefined && this.#admitted.every(({ watch }) => watch?.isCurrent !== false);
   }
 
   /** Invariant 3. Unlike {@link confirm}, it accepts a credential that has only run out or lost the right to write. */

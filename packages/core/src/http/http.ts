@@ -33,7 +33,7 @@ export async function serve(
   if (response.closed) done.abort(ENDED);
   response.on("error", () => undefined);
   try {
-    const reply = await respond(requestOf(message, target ?? targetOf(message)), done.signal);
+    const reply = await respond(requestOf(message, response, target ?? targetOf(message)), done.signal);
     await send(response, reply, done.signal);
   } catch {
     response.destroy();
@@ -55,7 +55,7 @@ async function send(response: ServerResponse, { status, headers, body }: Reply, 
   response.end();
 }
 
-function requestOf(message: IncomingMessage, { path, search }: Target): HttpRequest {
+function requestOf(message: IncomingMessage, response: ServerResponse, { path, search }: Target): HttpRequest {
   return {
     method: message.method ?? "GET",
     path,
@@ -69,7 +69,22 @@ function requestOf(message: IncomingMessage, { path, search }: Target): HttpRequ
     progressed: progressCounter(message),
     // After `setEncoding` the stream yields decoded text, from which the original bytes cannot be recovered.
     wasRead: () => message.readableDidRead || message.readableEncoding !== null,
+    push: pusherOf(response),
     source: message,
+  };
+}
+
+/** Not every runtime's response has `writableNeedDrain`. */
+function pusherOf(response: ServerResponse): NonNullable<HttpRequest["push"]> {
+  let isFull = false;
+  return (bytes) => {
+    if (isFull) return false;
+    // Node would otherwise write after this turn, and the queue of devices could not measure that work.
+    response.cork?.();
+    isFull = !response.write(bytes);
+    if (isFull) response.once("drain", () => (isFull = false));
+    response.uncork?.();
+    return true;
   };
 }
 

@@ -21,6 +21,7 @@ export class RequestGrant implements GrantHolder, GrantWatch {
   readonly #demand: Demand;
   readonly #user: string;
   #until: number;
+  #answeredAt = Date.now();
   /** Why the caller may no longer read. It is final. */
   #refusal: HttpError | undefined;
   #wasSuspended = false;
@@ -42,6 +43,12 @@ export class RequestGrant implements GrantHolder, GrantWatch {
     else demand.done.addEventListener("abort", stop, { once: true });
   }
 
+  get isCurrent(): boolean {
+    const { grantMsMax = Infinity } = this.#demand;
+    const until = this.#until === Infinity ? this.#answeredAt + grantMsMax : this.#until;
+    return this.#refusal === undefined && until > Date.now();
+  }
+
   suspended(): void {
     this.#wasSuspended = true;
     this.#until = 0;
@@ -56,6 +63,7 @@ export class RequestGrant implements GrantHolder, GrantWatch {
     if (this.#refusal !== undefined) revoke(this.#refusal);
     if (!answer.granted) return;
     this.#until = answer.until;
+    this.#answeredAt = Date.now();
     if (!includes(answer.access, right)) revoke(refuseRight(right));
   }
 
@@ -65,7 +73,7 @@ export class RequestGrant implements GrantHolder, GrantWatch {
    */
   async renew(): Promise<void> {
     await this.#nextAnswer?.promise;
-    if (this.#refusal !== undefined || this.#until > Date.now()) return;
+    if (this.#refusal !== undefined || this.isCurrent) return;
     const subject = subjectOf(this.#demand.scope);
     await this.#grants.ask(this.#source, subject, (answer) => this.answered(answer), this.#user);
   }

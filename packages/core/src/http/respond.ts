@@ -214,6 +214,7 @@ async function prepare(
     if (!route.isRead) guard.received?.(actor.user, bytes);
     activity?.received(actor, 0, bytes);
   };
+  const countSent = (bytes: number): void => activity?.sent(actor, bytes);
   const confirm = (): Promise<void> => access.confirm();
   const sender = { user, isOperator: caller.user === undefined, handled, confirm, progressed: request.progressed };
   const part = route.body?.takesParts && partOf(query, sources.peer.peerId);
@@ -234,10 +235,8 @@ async function prepare(
     caller,
     request: request.source,
     http: request,
-    sending: async (bytes) => {
-      await access.confirm();
-      activity?.sent(actor, bytes);
-    },
+    sending: (bytes) => access.confirm().then(() => countSent(bytes)),
+    push: (bytes) => access.isConfirmed && request.push?.(bytes) === true,
     demand,
     check,
     countBytes,
@@ -248,7 +247,7 @@ async function prepare(
     signal,
     onProgress: (report) => progress.report(report),
   };
-  return { context, handle, countSent: (bytes) => activity?.sent(actor, bytes) };
+  return { context, handle, countSent };
 }
 
 /** The checks of each right that a request uses. Only a client's request has a `replica`, whose protections it needs. */
@@ -299,7 +298,7 @@ function admit(
 ): ReturnType<RequestAccess["demand"]> {
   if (OPERATION_OF.get(route) === OPERATIONS.revoke) markRevoking(request.source);
   const [history, isSession] = [route.history?.(request.search), route.body?.streaming?.isSession];
-  const traits = { route: KEY_OF.get(route), history, isSession, isRead: route.isRead };
+  const traits = { route: KEY_OF.get(route), history, isSession, isRead: route.isRead, grantMsMax: route.grantMsMax };
   return access.demand(request, route.right, scope, traits);
 }
 

@@ -56,6 +56,11 @@ export interface RequestContext<Query, Body> {
   readonly http: { readonly method: string; header(name: string): string | undefined };
   /** Call it before each part of a streamed response. It counts the bytes, and throws if the caller has lost access. */
   readonly sending: (bytes: number) => Promise<void>;
+  /**
+   * Sends whole lines at once, which is much cheaper than yielding them. Call it only after the first line, and while the
+   * handler is running. Returns false, and sends nothing, if they must be yielded to wait for the reader or `authorize`.
+   */
+  readonly push: (bytes: Uint8Array) => boolean;
   /** Throws unless the caller also has this right. Call it before touching any document outside the route's scope. */
   readonly demand: (right: Right, scope: Scope) => Promise<Caller>;
   /** Like `demand`, for one item of many. Its refusal or later withdrawal does not affect the rest of the request. */
@@ -150,6 +155,8 @@ export interface Route<Query = unknown, Body = unknown, Result = unknown> extend
   readonly isForOperators?: true;
   /** The route only reads, although its method is POST, so the quotas of writes do not apply. */
   readonly isRead?: true;
+  /** A grant without an end is asked for again after this time, before the response goes on. */
+  readonly grantMsMax?: number;
   /**
    * Derives the scope of `right` from the raw parameters, before they are validated. Without it, the scope is the
    * document in the path, or all documents if the path names none.
@@ -174,12 +181,16 @@ export interface Route<Query = unknown, Body = unknown, Result = unknown> extend
   /** Media types that the response may have besides JSON. */
   readonly otherTypes: readonly string[];
   // Declared as a method, whose parameters are bivariant, so that one table can hold routes of different types.
-  handle(context: RouteContext<Query, Body>): Promise<Result | Reply> | Result | Reply | AsyncIterable<Result>;
+  handle(
+    context: RouteContext<Query, Body>,
+  ): Promise<Result | Reply> | Result | Reply | AsyncIterable<Result | Uint8Array>;
   /** The same handler, if it can also answer for a whole host; see {@link hostRoute}. */
   handleOnHost?(context: RouteContext<Query, Body, HostSources>): ReturnType<Route<Query, Body, Result>["handle"]>;
 }
 
-type Handled<Kind, Result> = Kind extends "lines" ? AsyncIterable<Result> : Promise<Result | Reply> | Result | Reply;
+type Handled<Kind, Result> = Kind extends "lines"
+  ? AsyncIterable<Result | Uint8Array>
+  : Promise<Result | Reply> | Result | Reply;
 
 interface RouteSpec<
   Shape extends z.core.$ZodLooseShape,
@@ -201,6 +212,7 @@ interface RouteSpec<
   readonly body?: BodySpec<Body>;
   readonly result: z.ZodType<Result>;
   readonly kind?: Kind;
+  readonly grantMsMax?: number;
   readonly otherTypes?: readonly string[];
   readonly handle: (context: RouteContext<z.output<z.ZodObject<Shape>>, Body, Parts>) => Handled<Kind, Result>;
 }

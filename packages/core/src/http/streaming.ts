@@ -7,12 +7,14 @@ export const NDJSON = "application/x-ndjson";
 /** The second header stops nginx from holding lines back in its buffer. */
 export const NDJSON_HEADERS = { "content-type": NDJSON, "x-accel-buffering": "no" };
 
+type Lines = string | Uint8Array;
+
 /** The longest silence during a long request before a heartbeat line is sent. */
 const HEARTBEAT_MS = 5_000;
 
 /**
  * Waits for the first value before responding, so that an early failure gets its own status code. A later failure cuts
- * the connection. `beforeLine` runs before each line is sent and may throw.
+ * the connection. `beforeLine` runs before each line is sent and may throw. Bytes are taken as encoded lines.
  */
 export async function streamLines(values: AsyncIterable<unknown>, beforeLine?: () => Promise<void>): Promise<Reply> {
   const lines = linesOf(values, beforeLine);
@@ -20,14 +22,14 @@ export async function streamLines(values: AsyncIterable<unknown>, beforeLine?: (
 }
 
 // These generators are not nested in `streamLines`, because V8 would create a prototype and a shape for each request.
-async function* linesOf(values: AsyncIterable<unknown>, beforeLine?: () => Promise<void>): AsyncGenerator<string> {
+async function* linesOf(values: AsyncIterable<unknown>, beforeLine?: () => Promise<void>): AsyncGenerator<Lines> {
   for await (const value of values) {
     await beforeLine?.();
-    yield `${JSON.stringify(value)}\n`;
+    yield value instanceof Uint8Array ? value : `${JSON.stringify(value)}\n`;
   }
 }
 
-async function* resume(first: IteratorResult<string>, lines: AsyncGenerator<string>): AsyncGenerator<string> {
+async function* resume(first: IteratorResult<Lines>, lines: AsyncGenerator<Lines>): AsyncGenerator<Lines> {
   try {
     for (let next = first; next.done !== true; next = await lines.next()) yield next.value;
   } finally {

@@ -39,6 +39,17 @@ export const ARRIVAL_WAIT_MS_MAX = 2_000;
 /** Under load, how long after the last change of its prefix a list's poll stays open while documents are only edited. */
 export const LIST_GATHER_MS = 2_000;
 
+/** How long the response of a poll stays open, give or take a half. */
+export const OPEN_RESPONSE_MS = 300_000;
+/** How old a grant without an end may be before such a response sends anything more. */
+export const OPEN_GRANT_MS = 30_000;
+/** The least time between two shared answers with news. Lower: devices store and render more often while users type. */
+export const GATHER_MS = 50;
+/** The size of the largest shared answer. A peer may have to buffer it for each device. */
+export const SHARED_ANSWER_BYTES_MAX = 65_536;
+/** How long a shared answer waits for turns. The other devices then get it at once, before they count as behind. */
+export const SHARING_MS_MAX = 1_000;
+
 /** A device that waits this long for a turn is late. The status has a problem when devices are late for the second time span. */
 export const LATE_TURN_MS = 2_000;
 export const LATE_LASTING_MS = 30_000;

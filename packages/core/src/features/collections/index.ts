@@ -4,6 +4,7 @@ import { ConflictCounts } from "./conflict-counts.ts";
 import { LargeCollections } from "./large-collections.ts";
 import type { CollectionParts } from "./parts.ts";
 import { Listings } from "./pull/listings.ts";
+import { OpenResponses } from "./pull/open-responses.ts";
 import type { SharedPulls } from "./pull/pull.ts";
 import { SelectionScans } from "./pull/selection-scans.ts";
 import { RefillNotice } from "./refill-notice.ts";
@@ -32,6 +33,7 @@ export function createCollections(kernel: Kernel, uses: Used): Collections {
     unreadable: new UnreadableRecords(store, problems),
     listings: new Listings(),
     scans: new SelectionScans(),
+    open: new OpenResponses(),
     watch: () => [refillNotice.start()],
   };
 }

@@ -6,15 +6,7 @@ import {
   PUSH_WRITES_MAX,
   WRITE_OUTCOMES,
 } from "@yarrow/client/wire";
-import type {
-  CopyFates,
-  PeerRecord,
-  PullLine,
-  PullRequest,
-  PushResponse,
-  Write,
-  WriteResult,
-} from "@yarrow/client/wire";
+import type { PeerRecord, PullRequest, PushResponse, Write, WriteResult } from "@yarrow/client/wire";
 import { YarrowError } from "@yarrow/protocol";
 import { z } from "zod";
 import { nextTurn } from "../../base/time/background.ts";
@@ -22,6 +14,7 @@ import { messageOf } from "../../base/errors/error-message.ts";
 import { ADMIN_WAIT_MAX_MS } from "../../base/limits.ts";
 import { clusterTag } from "../../store/metadata/cluster-tag.ts";
 import { WriteRefusedError } from "../../documents/evicted.ts";
+import { OPEN_GRANT_MS } from "../../documents/feed/feed-limits.ts";
 import { Turns } from "../../documents/feed/turns.ts";
 import {
   TooManyRecordsError,
@@ -94,6 +87,7 @@ export const collectionRoutes = {
     summary: "Read the documents that a collection lacks or that have changed, in batches, one per line",
     right: "read",
     isRead: true,
+    grantMsMax: OPEN_GRANT_MS,
     scope: (search) => (search.has("name") ? { name: search.get("name")! } : prefixScope(search)),
     query: {
       prefix,
@@ -128,7 +122,8 @@ export const collectionRoutes = {
         .object({ tag: z.string(), all: z.boolean(), counts: list(z.object({ name: z.string(), count: z.number() })) })
         .describe("The conflict counts that have changed, or all that are not 0.")
         .optional(),
-      cursor: z.string().describe("Only in the last line.").optional(),
+      cursor: z.string().describe("Only in the last line of an answer.").optional(),
+      sentAt: z.number().describe("With `cursor`, in a response that stays open: the peer's time in ms.").optional(),
       cutOffSince,
       replaces: z.number().describe("The position in `since` of the cursor that was used.").optional(),
       unmatched: list(z.number()).describe("The positions of the digests that this peer does not have.").optional(),
@@ -176,13 +171,15 @@ function pullOf(context: Context<PullRequest & { readonly copies?: Copies["copie
   return parsePull(body, query.prefix ?? "", query.waitMs ?? 0);
 }
 
-async function* answer(context: Context, request: Pull): AsyncGenerator<PullLine & { fates?: CopyFates }> {
-  const { feed, devices, names, cursors, log, caller, signal } = context;
+async function* answer(context: Context, request: Pull): ReturnType<typeof pull> {
+  const { feed, devices, names, cursors, log, caller, signal, refusesUsers } = context;
   const { collections, records } = context.features;
   const { prefix = "" } = context.query;
   const turns = new Turns(devices, { prefix, user: caller.user }, signal);
+  const parts = { collections, records, feed, devices, names, cursors, log, prefix, caller, signal, turns };
+  const isServing = (): boolean => !refusesUsers() && collections.replica.notYet() === undefined;
   try {
-    yield* pull({ collections, records, feed, devices, names, cursors, log, prefix, caller, signal, turns }, request);
+    yield* pull(parts, request, { push: context.push, isServing });
   } catch (error) {
     throw error instanceof TooManyRecordsError
       ? new HttpError(413, error.message, {}, error.hint)

@@ -22,8 +22,8 @@ interface Following {
 
 export async function* follow(context: PullContext, scans: SelectionScans, request: Follow): AsyncGenerator<PullLine> {
   const { collections, feed, cursors, prefix, caller } = context;
-  const { counted } = request;
-  const { reader, replaces } = resume(context, request.since);
+  const { counted, continued } = request;
+  const { reader, replaces } = continued ? { reader: continued.reader, replaces: 0 } : resume(context, request.since);
   const endAtArrival = feed.end;
   collections.large.note(prefix, request.conditions);
   const selection = request.conditions.length > 0 ? new Selection(reader, request) : undefined;
@@ -31,7 +31,7 @@ export async function* follow(context: PullContext, scans: SelectionScans, reque
   const whenCounted: Wait = (wake) =>
     counted === undefined ? () => undefined : collections.counts.watch(counted, prefix, caller, holds, wake);
   const poll = new LongPoll(context.turns, request.waitMs);
-  const following = { context, reader, poll, whenCounted };
+  const following = { context, reader, poll, whenCounted: continued?.whenCounted ?? whenCounted };
   const finding = selection ? followSelection(following, scans, selection) : followPrefix(following);
   const found = finding.finally(() => poll.close());
   // A device expects silence only for as long as it has asked the peer to wait.

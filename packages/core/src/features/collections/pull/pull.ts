@@ -7,6 +7,7 @@ import { checkRemembered, findUnseen, listEnds } from "./ended-names.ts";
 import { follow } from "./follow.ts";
 import { withHeartbeat } from "./heartbeat.ts";
 import type { Listings } from "./listings.ts";
+import type { OpenResponses, Outlet } from "./open-responses.ts";
 import type { Copies, Pull, PullContext, Wanted } from "./pull-request.ts";
 import type { SelectionScans } from "./selection-scans.ts";
 import { recordsFor } from "./send-records.ts";
@@ -15,11 +16,21 @@ import { recordsFor } from "./send-records.ts";
 export interface SharedPulls {
   readonly listings: Listings;
   readonly scans: SelectionScans;
+  readonly open: OpenResponses;
 }
 
 type Context = PullContext & { readonly collections: SharedPulls };
 
-export async function* pull(context: Context, request: Pull): AsyncGenerator<PullLine & { fates?: CopyFates }> {
+type Line = PullLine & { fates?: CopyFates };
+
+/** Bytes are lines that several responses share. */
+export function pull(context: Context, request: Pull, outlet: Outlet): AsyncGenerator<Line | Uint8Array> {
+  if (request.kind !== "follow" || !request.stays) return answer(context, request);
+  const { collections } = context;
+  return collections.open.serve(context, request, (given, poll) => answer({ ...given, collections }, poll), outlet);
+}
+
+async function* answer(context: Context, request: Pull): AsyncGenerator<Line> {
   const { store, replica, clock, synced, unreadable } = context.collections;
   if (request.kind === "copies") {
     yield { records: [], fates: await checkCopies(context, request), cluster: clusterTag(store) };
