@@ -72,13 +72,13 @@ export class Requests extends LastingRequester {
     query: object,
     content: object,
     waitMs: number,
-    signal: AbortSignal | null = null,
+    options?: Pick<Call, "signal" | "onStreamed">,
   ): AsyncGenerator<Line> {
     const isWrite = route === "documents";
     const isPoll = "since" in content;
     const call = {
       ...postOf({ ...query, prefix: this.#prefix }, content, waitMs),
-      signal,
+      ...options,
       isLarge: !isWrite && !isPoll,
     };
     const isOutdated = watchForgotten(this.#forgotten, (prefix) => overlap(prefix, this.#prefix));
@@ -100,6 +100,10 @@ export class Requests extends LastingRequester {
 /** The request must be repeated, because the user may no longer have the right to its answer. */
 export function outdatedAnswer(): RequestError {
   return clientError("unavailable", "the peer's response is from before a prefix was forgotten");
+}
+
+export function cutOff(): RequestError {
+  return clientError("unavailable", "the peer's response was cut off");
 }
 
 /** A peer with a hint has the HTTP API turned off. Any other refusal is that of a proxy or an embedding server. */

@@ -70,6 +70,11 @@ export class LastingRequester extends Requester {
     }
   }
 
+  /** Whether the present peer answers a cheap request. A failure has no consequences. */
+  async isServed(): Promise<boolean> {
+    return (await this.check(this.peer, "changes", this.#check)) === "served";
+  }
+
   /** Selects the best peer that is known, before a request that any peer can take. */
   selectBest(): void {
     const better = this.#better;

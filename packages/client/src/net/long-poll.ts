@@ -6,11 +6,12 @@
  *
  * 1. A peer holds a poll only while that has a slot. Under HTTP/2 or 3, there are many more slots.
  * 2. A busy list keeps its slot between polls. If none is free, it takes that of an idle list of its page.
- * 3. The page's documents can take a slot that a list is only keeping.
+ * 3. The page's documents can take a slot that a list is only keeping, or is using for a response that stays open.
+ * 4. Such a response keeps its slot. The last slots to be taken therefore have one only while their list is busy.
  */
 import { tryLock } from "../storage/tabs.ts";
 import { BUSY_LIST_MS, HELD_POLLS_MAX, HIDDEN_HELD_POLLS_MAX, TRANSFER_SLOTS } from "../wire/limits.ts";
-import { HIDDEN_MULTIPLEXED_POLLS_MAX, MULTIPLEXED_POLLS_MAX } from "../wire/limits.ts";
+import { HIDDEN_MULTIPLEXED_POLLS_MAX, MULTIPLEXED_POLLS_MAX, ROTATING_POLLS } from "../wire/limits.ts";
 import { isMultiplexed } from "./http-version.ts";
 import { nativeHost } from "./native-host.ts";
 import { isReactNative } from "./react-native.ts";
@@ -31,12 +32,22 @@ const slots = new Map<Poller, Slot>();
 /** One series of polls. */
 export class Poller {
   readonly #interrupt: (() => void) | undefined;
+  readonly #isOpen: (() => boolean) | undefined;
   #busyUntil = 0;
   #isPolling = false;
 
-  /** A list gives `interrupt`, which ends the poll that its peer is holding. The polls of documents have none. */
-  constructor(interrupt?: () => void) {
+  /**
+   * A list gives `interrupt`, which ends the poll that its peer is holding. The polls of documents have none. `isOpen`
+   * tells whether the list has a response that stays open.
+   */
+  constructor(interrupt?: () => void, isOpen?: () => boolean) {
     this.#interrupt = interrupt;
+    this.#isOpen = isOpen;
+  }
+
+  /** Invariant 4. Whether the response of the running poll may stay open, if the peer may hold it. */
+  get mayStay(): boolean {
+    return !isReactNative() && (this.#isBusy || (slots.get(this)?.number ?? Infinity) > ROTATING_POLLS);
   }
 
   /** Runs `poll` for the peer at `url`. In React Native, a list may first wait for its turn. */
@@ -52,7 +63,7 @@ export class Poller {
       throw error;
     } finally {
       this.#isPolling = false;
-      if (!this.#isBusy) this.#release();
+      if (!this.#isBusy && !this.#isOpen?.()) this.#release();
     }
   }
 
@@ -93,7 +104,7 @@ export class Poller {
   /** Invariants 2 and 3. */
   #outranks(other: Poller): boolean {
     if (!other.#interrupt) return false;
-    return this.#interrupt ? this.#isBusy && !other.#isBusy : !other.#isPolling;
+    return this.#interrupt ? this.#isBusy && !other.#isBusy : !other.#isPolling || !!other.#isOpen?.();
   }
 
   #release(): void {

@@ -18,6 +18,8 @@ export class Peers extends Emitter {
   current = 0;
   /** Whether `fetch` resolves only after the last byte, as that of React Native does. Each response corrects this. */
   isBuffered: boolean = isReactNative();
+  /** By peer, until when its responses are taken to be unable to stay open. */
+  readonly pollsUntil: Map<number, number> = new Map();
   /** The usual time between checks of a more preferred peer. Tests shorten it. */
   returnMs: number = RETURN_TICKS * TICK_MS;
   /** The peers that have left a request unanswered and have answered none since, and when each may next be checked. */

@@ -32,10 +32,17 @@ export interface Call extends RequestInit {
   readonly canShrink?: boolean;
   /** The answer may take long to arrive in full. After a timeout, that is assumed of any answer. */
   readonly isLarge?: boolean;
+  /**
+   * Marks a response that stays open, and `lines` calls it for each chunk. The peer may take `waitMs` for each. If the
+   * connection is cut, as a proxy's timeout does, `lines` ends after the last whole line, and the peer is not blamed.
+   */
+  readonly onStreamed?: () => void;
 }
 
+type Chunk = Uint8Array<ArrayBuffer>;
+
 export interface Answer extends Pick<Response, "status" | "headers"> {
-  readonly chunks: AsyncIterable<Uint8Array<ArrayBuffer>>;
+  readonly chunks: AsyncIterable<Chunk>;
 }
 
 export interface RequestError extends ClientError {
@@ -144,7 +151,7 @@ export class Requester {
   }
 
   async #sendOnce(path: string, call: Call, token: string | undefined): Promise<Answer> {
-    const { query, waitMs = 0, isLarge, uploadMsMax = Infinity, ...init } = call;
+    const { query, waitMs = 0, isLarge, onStreamed, uploadMsMax = Infinity, ...init } = call;
     const url = `${this.url}/${path}`;
     const base = `http${this.url.slice(2)}`;
     const { peer } = this;
@@ -200,12 +207,13 @@ export class Requester {
       return this.#sendOnce(path, call, token);
     }
     this.#peers.noteAnswer(peer);
-    async function* chunks(): AsyncGenerator<Uint8Array<ArrayBuffer>> {
+    async function* chunks(): AsyncGenerator<Chunk> {
       try {
         // React Native's `fetch` has no streams.
         if (body === undefined) yield new Uint8Array(await inTime(() => response.arrayBuffer()));
         const reader = body?.getReader();
-        if (reader) for (let part; !(part = await inTime(() => reader.read())).done;) yield part.value;
+        const read = () => (onStreamed ? readUnlessCut(reader!, signal) : reader!.read());
+        if (reader) for (let part; !(part = await inTime(read, onStreamed && waitMs)).done;) yield part.value;
       } finally {
         abort.abort();
       }
@@ -218,12 +226,13 @@ export class Requester {
     const decoder = new TextDecoder();
     let rest = "";
     for await (const chunk of (await this.send(path, call)).chunks) {
+      call?.onStreamed?.();
       const lines = decoder.decode(chunk, { stream: true }).split("\n");
       lines[0] = rest + lines[0]!;
       rest = lines.pop()!;
       for (const line of lines) yield this.#parse(line) as Line;
     }
-    if (rest) yield this.#parse(rest) as Line;
+    if (rest && !call?.onStreamed) yield this.#parse(rest) as Line;
   }
 
   /** Reads an answer that is one JSON object. */
@@ -269,6 +278,18 @@ export function* eachPeer(requester: Requester): Generator<void> {
 
 export function notFromPeer(url: string): ClientError {
   return clientError("unavailable", `${url}: the response is not a peer's`);
+}
+
+async function readUnlessCut(
+  reader: ReadableStreamDefaultReader<Chunk>,
+  signal: AbortSignal,
+): Promise<ReadableStreamReadResult<Chunk>> {
+  try {
+    return await reader.read();
+  } catch (error) {
+    if (signal.aborted) throw error;
+    return { done: true, value: undefined };
+  }
 }
 
 function addCredentials(params: URLSearchParams, headers: Headers, token?: string, claim?: string): void {

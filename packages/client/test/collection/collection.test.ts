@@ -78,6 +78,8 @@ describe("reading", () => {
     const bodies: object[] = [];
     const balancer = createServer(async (request, response) => {
       const body = await json(request).catch(() => ({}));
+      // The client's check whether this balancer holds responses back takes no turn.
+      if (body.wanted) return void response.end(await (await post(peers[0], "/changes?prefix=pumps/", body)).text());
       // The peers get two requests in turn, so that each also gets the comparison that it asks for.
       const peer = peers[Math.floor((bodies.push(body) - 1) / 2) % 2];
       const answer = await post(peer, "/changes?prefix=pumps/", body).catch(() => Response.error());
@@ -99,7 +101,9 @@ describe("reading", () => {
     vi.stubGlobal("fetch", (url, init) => {
       if (!/waitMs=[1-9]/.test(url)) return send(url, init);
       heldMax = Math.max(heldMax, ++held);
-      return send(url, init).finally(() => held--);
+      // The client aborts each request once it has read the response.
+      init.signal.addEventListener("abort", () => held--);
+      return send(url, init);
     });
     onTestFinished(() => void vi.unstubAllGlobals());
     const client = startClient({ peers: [peer.url], token: "ann" });

@@ -48,7 +48,7 @@ function isWorking({ request, response }): boolean {
   if (response.writableEnded || response.destroyed || response.writableNeedDrain) return false;
   // A body that the peer has not read yet waits for its disk, and not for the line.
   if (!request.complete) return request.readableLength > 0;
-  const isHeldPoll = /waitMs=[1-9]/.test(request.url) && !response.headersSent;
+  const isHeldPoll = /waitMs=[1-9]/.test(request.url);
   return !isHeldPoll;
 }
 

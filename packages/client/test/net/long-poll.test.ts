@@ -56,11 +56,12 @@ it.for([
   vi.stubGlobal("location", {});
   const held = new Set();
   const interrupted = [];
-  intercept((url, _body, send) => {
+  intercept((url, body, send) => {
     const { prefix, waitMs } = Object.fromEntries(new URL(url).searchParams);
     const answer = send();
     if (Number(waitMs)) held.add(prefix);
-    answer.catch(() => interrupted.push(prefix));
+    const ended = body?.includes('"stay"') ? answer.then((response) => response.clone().text()) : answer;
+    ended.catch(() => interrupted.push(prefix));
     return answer;
   });
   const client = startClient({ peers: [peer.url], token: "ann" });
@@ -73,4 +74,32 @@ it.for([
   await put(peer, "board/1", { step: 1 });
   await until(() => held.has("board/") && interrupted.length > 0);
   expect({ interrupted: interrupted.length, errors }).toEqual({ interrupted: 1, errors: [] });
+});
+
+it("[WEB1600] an open response keeps its slot from other lists, and leaves the last slots to ordinary polls", async () => {
+  vi.stubGlobal("location", {});
+  onTestFinished(() => void vi.unstubAllGlobals());
+  const lists = Array.from({ length: 4 }, () => {
+    const list = { isOpen: false };
+    const close = () => (list.isOpen = false);
+    return Object.assign(list, { poller: new Poller(close, () => list.isOpen) });
+  });
+  const poll = (list, hasChange = false) =>
+    list.poller.run("ws://open.test", async (mayHold) => {
+      if (hasChange) list.poller.noteChange();
+      list.isOpen = mayHold && list.poller.mayStay;
+    });
+  const areOpen = () => lists.map(({ isOpen }) => isOpen);
+  for (const list of lists) await poll(list);
+  expect(areOpen()).toEqual([true, true, false, false]);
+  for (const list of lists) await expect.poll(() => poll(list, true).then(() => list.isOpen)).toBe(true);
+  const holds = (poller) => poller.run("ws://open.test", async (mayHold) => mayHold);
+  expect(await holds(new Poller(() => {}))).toBe(false);
+  // A document takes a slot even while its list waits for the next answer.
+  const { promise: answered, resolve: answer } = Promise.withResolvers<void>();
+  const waiting = lists.map(({ poller }) => poller.run("ws://open.test", () => answered));
+  expect(await holds(new Poller())).toBe(true);
+  expect(areOpen().filter(Boolean)).toHaveLength(3);
+  answer();
+  await Promise.all(waiting);
 });

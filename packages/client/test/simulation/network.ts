@@ -63,7 +63,10 @@ export function fetchFrom(tab, url, { signal, ...init }) {
   const site = URLS.indexOf(`ws://${new URL(url).host}`);
   const line = tab.device.lines[site];
   const { promise, resolve, reject } = Promise.withResolvers();
-  const fail = (error = new TypeError("fetch failed")) => line.open.delete(fail) && tab.isRunning && reject(error);
+  let failBody;
+  const fail = (error = new TypeError("fetch failed")) => {
+    if (line.open.delete(fail) && tab.isRunning) (failBody ?? reject)(error);
+  };
   const travel = async (direction) => {
     const isLost = line.kind === WEAK && direction === "request" && wordsIn(init.body).length > 0;
     const fate = isLost ? "drop" : oneOf((LINES[line.kind] ?? LINES.up)[direction]);
@@ -84,10 +87,37 @@ export function fetchFrom(tab, url, { signal, ...init }) {
       await pass(tab.device.sessionsHeldUntil - now());
     const response = await call.ask();
     if (!response) return fail();
+    if (call.stays && response.ok) return carryAnswers(call, response);
     if (line.kind === LAGGING && call.hasWrites) await pass(LAG_MS);
     if (!(await travel("answer")) || !line.open.delete(fail) || !tab.isRunning) return;
     call.answered();
     resolve(response);
+  };
+  /** Each part of an open response travels by itself. The network takes them at once, however slowly the tab reads. */
+  const carryAnswers = async (call, response) => {
+    const reader = response.body.getReader();
+    const isOpen = () => line.open.has(fail) && tab.isRunning;
+    const readAhead = () =>
+      reader.read().then(
+        async ({ done, value }) => {
+          if (!done && !isOpen()) await reader.cancel();
+          return { value, rest: done ? undefined : readAhead() };
+        },
+        () => ({ isCut: true }),
+      );
+    let parts = readAhead();
+    if (!(await travel("answer")) || !isOpen()) return;
+    const pull = async (controller) => {
+      const { value, rest, isCut } = await parts;
+      parts = rest;
+      if (!(await travel("answer")) || !isOpen()) return new Promise(() => {});
+      if (isCut) return fail();
+      if (value === undefined) return line.open.delete(fail) && controller.close();
+      call.answered(linesOf(new TextDecoder().decode(value)));
+      return controller.enqueue(value);
+    };
+    const start = (controller) => void (failBody = (error) => controller.error(error));
+    resolve(new Response(new ReadableStream({ start, pull }, { highWaterMark: 0 }), response));
   };
   if (signal?.aborted) return Promise.reject(signal.reason);
   if (!tab.isRunning) return promise;
@@ -126,6 +156,10 @@ class Call {
       Object.assign(tab.world.ledger.changeOf(word), { isSent: true, isInSession: true });
   }
 
+  get stays(): boolean {
+    return this.#body.stay === true;
+  }
+
   get hasWrites(): boolean {
     return this.#writes.length > 0;
   }
@@ -149,6 +183,7 @@ class Call {
     const [, album, photo] = /\/(?:files|uploads)\/(.+)\?file=(\w+)/.exec(decodeURIComponent(this.#url)) ?? [];
     if (photo) ledger.arrived([photo], album, sites.incarnation(this.#site, album));
     const response = await peer.fetch(new Request(this.#url, this.#init));
+    if (this.stays && response.ok) return response;
     const text = await response.text().catch(() => undefined);
     if (text === undefined) return undefined;
     if (response.status === 202 && isPart(this.#url))
@@ -157,7 +192,7 @@ class Call {
       this.#tab.log(
         `asks site ${this.#site}: ${decodeURIComponent(this.#url.slice(new URL(this.#url).origin.length))}: ${response.status}`,
       );
-    else if (response.ok) this.#lines = text.split("\n").flatMap((line) => (line ? JSON.parse(line) : []));
+    else if (response.ok) this.#lines = linesOf(text);
     for (const [index, write] of this.#writes.entries()) {
       const { outcome = response.status, message } = this.#lines[0]?.results[index] ?? {};
       this.#tab.log(
@@ -181,7 +216,7 @@ class Call {
     return new Response(bytes.length > 0 ? bytes : null, response);
   }
 
-  answered(): void {
+  answered(lines = this.#lines): void {
     const tab = this.#tab;
     for (const word of this.#sessionAnswer) {
       tab.log(`hears ${word} in a session at site ${this.#site}`);
@@ -189,7 +224,7 @@ class Call {
     }
     const kind = ["writes", "wanted", "since", "copies"].find((field) => field in this.#body) ?? "digests";
     const source = `site ${this.#site} (${kind}${this.#body.where ? ` ${JSON.stringify(this.#body.where)}` : ""})`;
-    for (const { records = [], outside = [] } of this.#lines) {
+    for (const { records = [], outside = [] } of lines) {
       for (const name of outside) tab.log(`hears from ${source}: ${name} is outside`);
       for (const { name, incarnation, state, difference } of records) {
         const words = wordsInBase64(state ?? difference);
@@ -198,6 +233,10 @@ class Call {
       }
     }
   }
+}
+
+function linesOf(text) {
+  return text.split("\n").flatMap((line) => (line ? JSON.parse(line) : []));
 }
 
 function describeWrite({ name, incarnation, base, update, creator, delete: isDeletion }): string {

@@ -136,3 +136,23 @@ it("[WEB1200] with checkOwner: false, all users see all copies", async () => {
   await untilRead(staff, note);
   expect([valuesOf(staff), textOf(note).toJSON()]).toEqual([[{ top: "hr" }], "hr"]);
 });
+
+it("[COL1600] an open response does not outlast its store's owner", async () => {
+  // As with a cookie, which all tabs share. The grant of the open response does not end.
+  let user = "ann";
+  const byCookie = (asked) => {
+    const grant = authorize({ token: user, name: asked.name, prefix: asked.prefix });
+    return grant && { ...grant, until: Date.now() + 3_600_000 };
+  };
+  const peer = await startPeer({ authorize: byCookie, cluster: "office", query: false });
+  const offline = randomUUID();
+  const visit = () => startClient({ peers: [peer.url], offline, token: "cookie" });
+  const hr = collection(visit(), "hr/");
+  await untilConnected(hr);
+  await put(peer, "hr/1", {});
+  await until(() => hr.state.records.length === 1);
+  user = "bob";
+  await passToBob(visit);
+  await put(peer, "hr/2", {});
+  await expect.poll(() => hr.state.connection).toBe("refused");
+});
