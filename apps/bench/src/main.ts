@@ -565,7 +565,12 @@ program
   .option("--setups <list>", "the first runs all loads, and the others two", words, Object.keys(DEVICE_SETUPS))
   .option("--scale <n>", "multiply the numbers of devices", positive, 1)
   .option("--warm-up <n>", "seconds of load before each measurement", count, 2)
-  .option("--seconds <n>", "measured time of each steady load; an idle device polls every 10", positive, 10)
+  .option(
+    "--seconds <n>",
+    "measured time of each steady load; an idle device hears from its peer every 10",
+    positive,
+    10,
+  )
   .action(async (chosen: Omit<DevicesOptions, "progress">) => {
     await conclude("devices", (progress) => runDevices({ ...chosen, progress }));
   });

@@ -1,12 +1,15 @@
 /**
  * A device that follows one collection with the requests, pauses and timeouts of Yarrow's client. It decodes no record
  * and stores nothing, so that thousands fit beside the peer. It never returns to a peer that it has left for a working one.
+ * No proxy holds its responses back, so it does not look for one.
  */
 import http from "node:http";
 import https from "node:https";
 import {
   BACKOFF_MAX_MS,
   BACKOFF_MS,
+  BEHIND_MS,
+  BEHIND_POLLING_MS,
   FAILOVER_MS,
   PAUSE_MS,
   POLL_MS,
@@ -28,6 +31,7 @@ export interface DeviceOptions {
   readonly onChange: (name: string) => void;
 }
 
+const BAD_REQUEST = 400;
 const CURSOR_LOST = 410;
 
 export class SimulatedDevice {
@@ -46,6 +50,8 @@ export class SimulatedDevice {
   /** Since the last success. */
   #failures = 0;
   #timeouts = 0;
+  /** Until then, it does not ask for a response that stays open. */
+  #pollsUntilMs = 0;
   #isClosed = false;
 
   /** With a `twin`, it starts from a copy of that device's records instead of downloading them. */
@@ -91,17 +97,44 @@ export class SimulatedDevice {
     const common = { ...options, conflicts: this.#conflicts };
     const held = where && encodeNameFilter([...this.#digests.keys()]);
     const mayWait = this.isLoaded && this.#failures === 0;
+    if (this.#isCompared && mayWait && where === undefined && performance.now() >= this.#pollsUntilMs)
+      return this.#stay({ since, ...common, stay: true });
     const last = await (this.#isCompared
       ? this.#pull({ since, ...common, where, held }, mayWait ? POLL_MS : 0)
       : this.#pull({ digests: [...this.#digests.values()].join(""), ...common, where: where ?? {} }, 0));
     await this.#readOutside(last.outside?.filter((name) => this.#digests.has(name)) ?? []);
     if (!hearsEnds && this.#remembered.size > 0) await this.#catchUpOnEnds(since);
-    this.#cursors = [last.cursor!, ...since.filter((_, at) => at !== last.replaces)].slice(0, PULL_CURSORS_MAX);
-    this.#conflicts = last.conflicts?.tag ?? this.#conflicts;
+    this.#advance(last);
     this.#failures = 0;
     this.#timeouts = 0;
     this.#isCompared = true;
     this.isLoaded = true;
+  }
+
+  /** Reads answers until the response ends, or the device falls behind. */
+  async #stay(content: PullRequest): Promise<void> {
+    let leastOffsetMs = Infinity;
+    const takeAnswer = (last: PullLine): boolean => {
+      this.#advance(last);
+      const offsetMs = Date.now() - last.sentAt!;
+      leastOffsetMs = Math.min(leastOffsetMs, offsetMs);
+      if (offsetMs - leastOffsetMs < BEHIND_MS) return true;
+      this.#pollsUntilMs = performance.now() + BEHIND_POLLING_MS;
+      return false;
+    };
+    const timeouts = this.#timeouts;
+    try {
+      await this.#pull(content, POLL_MS, takeAnswer);
+    } catch (error) {
+      const isCut = leastOffsetMs < Infinity && this.#timeouts === timeouts;
+      if (error instanceof StatusError && error.status === BAD_REQUEST) this.#pollsUntilMs = Infinity;
+      else if (!isCut) throw error;
+    }
+  }
+
+  #advance({ cursor, replaces, conflicts }: PullLine): void {
+    this.#cursors = [cursor!, ...this.#cursors.filter((_, at) => at !== replaces)].slice(0, PULL_CURSORS_MAX);
+    this.#conflicts = conflicts?.tag ?? this.#conflicts;
   }
 
   /** It takes the peer's word that these records have left. */
@@ -131,8 +164,8 @@ export class SimulatedDevice {
     return Math.random() * longestMs;
   }
 
-  /** Resolves to the last line of the response. */
-  #pull(content: PullRequest, waitMs: number): Promise<PullLine> {
+  /** Resolves to the last line of the response. `takeAnswer` gets each line with a cursor, and returns whether to read on. */
+  #pull(content: PullRequest, waitMs: number, takeAnswer?: (last: PullLine) => boolean): Promise<PullLine> {
     const { peers, prefix, token } = this.#options;
     const url = `${peers[this.#peer]!.replace("ws", "http")}/changes?waitMs=${waitMs}&prefix=${encodeURIComponent(prefix)}`;
     const headers = { authorization: `Bearer ${token}`, "content-type": "application/json" };
@@ -146,14 +179,14 @@ export class SimulatedDevice {
         request.destroy(new Error("The peer is silent."));
       });
       request.on("response", (response) => {
-        request.setTimeout(silenceMs);
-        this.#read(response).then(resolve, reject);
+        if (takeAnswer === undefined) request.setTimeout(silenceMs);
+        this.#read(response, takeAnswer).then(resolve, reject);
       });
       request.end(body);
     });
   }
 
-  async #read(response: http.IncomingMessage): Promise<PullLine> {
+  async #read(response: http.IncomingMessage, takeAnswer?: (last: PullLine) => boolean): Promise<PullLine> {
     if (response.statusCode !== 200) {
       response.resume();
       throw new StatusError(response.statusCode);
@@ -166,6 +199,7 @@ export class SimulatedDevice {
       for (const line of lines) {
         last = JSON.parse(line) as PullLine;
         for (const record of last.records) this.#take(record);
+        if (last.cursor !== undefined && takeAnswer?.(last) === false) return last;
       }
     }
     if (last?.cursor === undefined) throw new Error("The response was cut off.");
