@@ -37,15 +37,10 @@ async function pageOf(results) {
 
 test("the page shows a result's table without targets, its command, the machine, the versions and the commit", async () => {
   const page = await pageOf({ crowd: resultOf([["a|b", 1.234, null, 2, 99]]) });
-  expect(page).toContain("| a\\|b | 1.2 | – | 2 | Command: `npm run bench -- compare --only crowd`");
-  for (const words of [
-    "Measured with release 1.2.3",
-    "A processor",
-    "commit abc123",
-    "load average was 7",
-    `node ${process.version}`,
-    "yjs 13.",
-  ])
+  expect(page).toContain(
+    "| a\\|b | 1.2 | – | 2 | Measured with release 1.2.3. Command: `npm run bench -- compare --only crowd`",
+  );
+  for (const words of ["A processor", "commit abc123", "load average was 7", `node ${process.version}`, "yjs 13."])
     expect(page).toContain(words);
   expect(page).not.toMatch(/NaN|undefined|measured separately|smoke test/);
 });
@@ -132,12 +127,12 @@ test("the page names the machine of a result that was measured on another one", 
   expect(page).toContain("measured separately, at commit abc123, on this machine: Another processor");
 });
 
-test("the page names the release and the stolen time once", async () => {
+test("the page names the stolen time once", async () => {
   const stolen = (percent) => ({
     notes: [`The virtual machine's host took ${percent} % of the CPU time, so timings are rough.`],
   });
   const page = await pageOf({ ingest: resultOf(INGEST, stolen("10.5")), crowd: resultOf([], stolen("2.0")) });
-  expect(page.match(/Measured with|timings are rough/g)).toEqual(["Measured with", "timings are rough"]);
+  expect(page.match(/timings are rough/g)).toHaveLength(1);
   expect(page).toContain("During 2 of the results, the virtual machine's host took up to 10.5 %");
 });
 

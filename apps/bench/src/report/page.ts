@@ -10,7 +10,7 @@ import { formatMarkdown } from "../output/table.ts";
 import { IMAGES } from "./chart.ts";
 import type { Figures, Run } from "./figures.ts";
 import { wrap } from "./markdown.ts";
-import { PLAN, REMARKS } from "./plan.ts";
+import { PLAN } from "./plan.ts";
 import { SECTIONS, type Section, linkTo } from "./sections.ts";
 import { weaknesses } from "./weaknesses.ts";
 
@@ -53,10 +53,11 @@ export function benchmarksPage(run: Run): string {
       ["question", "result"],
       SECTIONS.map((section) => [section.question, linkTo(section)]),
     ),
-    wrap(`Measured with release ${machine.release} by \`npm run bench -- all\` on ${machine.measuredAt.slice(0, 10)},
-      ${origin(machine)}. The load average was ${machine.load} when it began. ${stolenTime(run)}
+    wrap(`Each section names the release that it measured. \`npm run bench -- all\` made the results on
+      ${machine.measuredAt.slice(0, 10)}, ${origin(machine)}. The load average was ${machine.load} when it began.
+      ${stolenTime(run)}
       [The benchmarks' README](../apps/bench/README.md) explains how to repeat the run.
-      ${REMARKS[machine.commit] ?? ""} ${separate === 0 ? "" : mixed}
+      ${separate === 0 ? "" : mixed}
 
       ${CONDITIONS}`),
     "## Where Yarrow is slower or larger",
@@ -74,7 +75,6 @@ function describe({ name, title, method, hasChart }: Section, figures: Figures, 
   const command = `Command: \`npm run bench -- ${PLAN.find((one) => one.name === name)!.command}\``;
   if (result === undefined) return [`## ${title}`, "**This result was not measured.**", command];
   const notes = (result.notes ?? []).filter((note) => !STOLEN_TIME.test(note));
-  if (result.machine.release !== common.release) notes.push(`Measured with release ${result.machine.release}.`);
   const difference = differenceOf(result.machine, common);
   if (difference !== undefined) notes.push(`This result was measured separately, ${difference}.`);
   if (result.small) notes.push("**This was a smoke test at a small size, not a measurement.**");
@@ -87,7 +87,7 @@ function describe({ name, title, method, hasChart }: Section, figures: Figures, 
     ]),
     ...(hasChart ? [`![The same figures as bar charts](${IMAGES}/${name}.svg)`] : []),
     ...notes.map(wrap),
-    command,
+    `Measured with release ${result.machine.release}. ${command}`,
   ];
 }
 

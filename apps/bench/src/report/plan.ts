@@ -122,12 +122,3 @@ export const PLAN = [
 ] as const satisfies readonly Measurement[];
 
 export type ResultName = (typeof PLAN)[number]["name"];
-
-/** By the commit of a published run: which of its results were repeated, and which fixes came after it. */
-export const REMARKS: Readonly<Record<string, string>> = {
-  "502e5413737c": `The result for [large and old documents](#large-and-old-documents) was repeated with the same product,
-    because the workload had sent one write in a form that is refused. The restore that ran out of memory in that result had
-    succeeded in the first run. Later fixes concern a word that three sites change, writes to text that a user has moved or
-    corrected, reused names after a restart, and rare races in a device's store and in the archive. The client's start now also
-    reads the stored copies that are open, and the archive writes one more manifest when it removes expired objects.`,
-};
