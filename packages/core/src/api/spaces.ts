@@ -53,6 +53,8 @@ export interface SpaceStatus {
   readonly root: string | undefined;
   /** Documents that exist. */
   readonly documents: number;
+  /** Open conflicts. */
+  readonly conflicts: number;
   readonly bytes: number;
   readonly sessions: number;
   /** Open links, and how many of them were equal at the last comparison. */

@@ -100,6 +100,7 @@ const spaceReport = z.object({
   clusterId: text<ClusterId>().nullable(),
   root: z.string().nullable(),
   documents: amount,
+  conflicts: amount.describe("Open conflicts."),
   bytes: amount,
   sessions: amount,
   links: amount.describe("Open links."),

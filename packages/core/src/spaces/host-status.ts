@@ -180,6 +180,7 @@ function summarize(name: string, space: Space | "away", status: PeerStatus | und
     clusterId: status?.clusterId,
     root: status?.root,
     documents: status?.documents.alive ?? 0,
+    conflicts: status?.conflicts ?? 0,
     bytes: status?.store.bytes ?? 0,
     sessions: status?.sessions ?? 0,
     links: open.length,
