@@ -34,6 +34,16 @@ interface Top {
 const REFRESH_MS = 2_000;
 const WARNING_SHARE = 0.8;
 const LOAD_COLUMNS = ["Load", "Opens", "Messages", "Received", "Sent"];
+const LIMITS: Readonly<Record<string, string>> = {
+  size: "Size",
+  pending: "Edits that wait for others",
+  versions: "Number of versions",
+  "versions-bytes": "Size of all versions",
+  "version-size": "Size of a new version",
+  authors: "Record of authors",
+  clients: "Editing sessions",
+  fence: "Editing sessions before a deletion",
+};
 
 export class ActivityView {
   #askedMs = Number.NEGATIVE_INFINITY;
@@ -107,7 +117,7 @@ function drawUser({ user, address }: Top["users"][number]): Child {
 function drawLimit({ name, limit, used, max, unit, share }: LimitUsage): Child[] {
   const format = unit === "bytes" ? formatBytes : formatNumber;
   const full = share < WARNING_SHARE ? formatShare(share) : badge(share < 1 ? "warning" : "bad", formatShare(share));
-  return [drawName(name), full, limit, format(used), format(max)];
+  return [drawName(name), full, LIMITS[limit] ?? limit, format(used), format(max)];
 }
 
 function formatLoad({ share, opens, messages, receivedBytes, sentBytes }: Load): string[] {

@@ -1,4 +1,5 @@
 /** The client for the peer's HTTP API. The token exists only in this module's memory. */
+import { asSentence } from "./format.ts";
 import { readSpace } from "./location.ts";
 import { InputError } from "./values.ts";
 
@@ -30,6 +31,8 @@ const INDEX_RETRY_MS = 1_000;
 
 let token: string | undefined;
 let author: string | undefined;
+let runningWrites = 0;
+let lastWriteEndMs = 0;
 
 /**
  * Dispatches `unauthorized` when the peer asks for a token, and `changed` after each write. `recovered` says that the
@@ -52,6 +55,7 @@ export function readAuthor(): string | undefined {
 
 /** Like {@link ask}, for a write. */
 export async function change<Result>(path: string, request: Request): Promise<Result> {
+  runningWrites++;
   try {
     const response = await send(`../${path}`, { ...request, query: { space: readSpace(), ...request.query } }, token);
     return (await response.json()) as Result;
@@ -59,8 +63,15 @@ export async function change<Result>(path: string, request: Request): Promise<Re
     if (!(error instanceof ApiError && error.status === 401)) throw error;
     throw new InputError("Your sign-in has expired. Run “yarrow console --write”, and paste its link into this tab.");
   } finally {
+    runningWrites--;
+    lastWriteEndMs = performance.now();
     session.dispatchEvent(new Event("changed"));
   }
+}
+
+/** Whether this tab may have changed anything since that value of `performance.now()`. */
+export function hasWrittenSince(timeMs: number): boolean {
+  return runningWrites > 0 || lastWriteEndMs >= timeMs;
 }
 
 /** Like {@link ask}, for a response that is not JSON. */
@@ -118,7 +129,8 @@ async function send(path: string, request: Request, bearer: string | undefined):
   if (response.ok) return response;
   const { error, hint, code, reason } = (await response.json().catch(() => ({}))) as Record<string, string | undefined>;
   if (code === "YARROW_WRITE_REFUSED") throw new InputError(`A rule refused this change: ${reason ?? error}`);
-  throw new ApiError(response.status, [error ?? `HTTP ${response.status}`, hint].filter(Boolean).join(". "), code);
+  const message = [error ?? `HTTP ${response.status}`, hint].filter(Boolean).join(". ");
+  throw new ApiError(response.status, asSentence(message, [...url.searchParams.values()]), code);
 }
 
 export function describeError(error: unknown): string {
@@ -127,7 +139,7 @@ export function describeError(error: unknown): string {
     return "The document has changed meanwhile, so nothing was written. Look at it again first.";
   if (error instanceof ApiError && error.code === "YARROW_SPACE_REQUIRED")
     return "This works in one space at a time. Choose a space at the top of the page.";
-  if (error instanceof ApiError) return error.message.charAt(0).toUpperCase() + error.message.slice(1);
+  if (error instanceof ApiError) return error.message;
   return error instanceof TypeError ? "The peer is unreachable." : String(error);
 }
 

@@ -4,7 +4,7 @@ import { count } from "./format.ts";
 import { table } from "./render.ts";
 import type { Child } from "./render.ts";
 import { compareTexts, revealInvisible } from "./text-comparison.ts";
-import { formatPath } from "./values.ts";
+import { formatPlace } from "./values.ts";
 import type { Difference } from "./values.ts";
 
 /** Further fields share one row. */
@@ -21,7 +21,7 @@ type Sides = readonly [current: string | undefined, wanted: string | undefined];
 /** Each path starts with the name of its root. */
 export function drawChanges(changes: readonly Difference[], heading: string): HTMLElement {
   if (changes.length === 0) return element("p", { class: "hint" }, "This changes no text, value or formatting.");
-  const fields = changes.map((change) => ({ field: fieldOf(change), sides: textsOf(change) }));
+  const fields = changes.map((change) => ({ field: formatPlace(change.path), sides: textsOf(change) }));
   const rest = fields.splice(ROWS_MAX);
   const listRest = (side: 0 | 1): string =>
     rest.map(({ field, sides }) => `${field}: ${sides[side] ?? "–"}`).join("\n");
@@ -33,10 +33,6 @@ export function drawChanges(changes: readonly Difference[], heading: string): HT
   if (drawn.querySelector(".folded") !== null)
     drawn.append(element("label", { class: "check" }, element("input", { type: "checkbox" }), "Show the whole values"));
   return drawn;
-}
-
-function fieldOf({ path }: Difference): string {
-  return formatPath(path[0] === "data" && path.length > 1 ? path.slice(1) : path) || "Document";
 }
 
 function textsOf({ current, value }: Difference): Sides {

@@ -16,11 +16,27 @@ interface Choice {
   /** All conflicts that the choice closes. A word has one for each side. */
   readonly sides: readonly Conflict[];
   readonly isAlive: boolean;
-  readonly send: <Result>(method: "POST" | "DELETE") => Promise<Result>;
+  readonly send: (method: "POST" | "DELETE") => Promise<void>;
 }
+
+const RESOLVED = "This conflict has already been resolved elsewhere, so nothing was changed.";
 
 export async function readConflicts(name: string, signal: AbortSignal): Promise<readonly Conflict[]> {
   return (await ask<{ conflicts: Conflict[] }>("conflicts/", { query: { name }, signal })).conflicts;
+}
+
+/** False if the conflict is open, or if the peer cannot tell. */
+export async function isResolved({ name, id }: Conflict, signal?: AbortSignal): Promise<boolean> {
+  try {
+    const listed = await ask<{ conflicts: Conflict[]; unreadable?: string[] }>("conflicts/", {
+      query: { name },
+      signal,
+    });
+    return listed.unreadable === undefined && !listed.conflicts.some((one) => one.id === id);
+  } catch (error) {
+    if (error instanceof ApiError) return false;
+    throw error;
+  }
 }
 
 export async function offerConflictRestore(listed: Conflict, signal: AbortSignal): Promise<void> {
@@ -29,7 +45,7 @@ export async function offerConflictRestore(listed: Conflict, signal: AbortSignal
   const sentences = [`This changes ${printable(conflict.name)} on all peers.`];
   if (!isAlive) sentences.push("The deleted document comes back with it.");
   if (changes === undefined) sentences.push("The peer cannot preview the result, so only the edit itself is shown.");
-  if (sides.length > 1) sentences.push("The other edits of this word are discarded.");
+  if (sides.length > 1) sentences.push("The other edits of this text are discarded.");
   await confirmAction({
     title: "Restore this edit?",
     body: [element("p", {}, sentences.join(" ")), drawChanges(changes ?? changesOf(conflict), "After restoring")],
@@ -46,7 +62,7 @@ export async function offerDismissal(listed: Conflict, signal: AbortSignal): Pro
   // Restoring would bring back all of a deleted document, but dismissing discards only the edit.
   const previews = isAlive ? await Promise.all(sides.map((side) => previewOf(side, isAlive, signal))) : [];
   const changes = sides.flatMap((side, index) => (previews[index]?.length ? previews[index] : changesOf(side)));
-  const discarded = sides.length > 1 ? "All edits of this word are" : "The hidden edit is";
+  const discarded = sides.length > 1 ? "All edits of this text are" : "The edit is";
   await confirmAction({
     title: "Dismiss this conflict?",
     body: [
@@ -56,8 +72,8 @@ export async function offerDismissal(listed: Conflict, signal: AbortSignal): Pro
     action: "Dismiss",
     isDestructive: true,
     write: async () => {
-      const { dismissed } = await send<{ dismissed: boolean }>("DELETE");
-      return dismissed ? "The conflict is dismissed." : "This conflict had already been resolved.";
+      await send("DELETE");
+      return "The conflict is dismissed.";
     },
   });
 }
@@ -68,14 +84,27 @@ async function readChoice({ name, id }: Conflict, signal: AbortSignal): Promise<
   const headers = unlessChanged(document);
   const all = await readConflicts(name, signal);
   const conflict = all.find((one) => one.id === id);
-  if (conflict === undefined) throw new InputError("This conflict has already been resolved.");
+  if (conflict === undefined) throw new InputError(RESOLVED);
   const group = conflict.word?.group;
   return {
     conflict,
     sides: group === undefined ? [conflict] : all.filter(({ word }) => word?.group === group),
     isAlive: document?.state === "alive",
-    send: (method) => change("conflicts/", { method, query: { name, conflict: id }, headers }),
+    send: async (method) => {
+      const request = { method, query: { name, conflict: id }, headers };
+      const { dismissed } = await change<{ dismissed?: boolean }>("conflicts/", request).catch(
+        async (error: unknown) => {
+          throw isOutdated(error) && (await isResolved(conflict)) ? new InputError(RESOLVED) : error;
+        },
+      );
+      if (dismissed === false) throw new InputError(RESOLVED);
+    },
   };
+}
+
+/** After another user's choice, the peer answers that the document has changed, or that the conflict is unknown. */
+function isOutdated(error: unknown): boolean {
+  return error instanceof ApiError && (error.status === 412 || error.code === "YARROW_CONFLICT_NOT_FOUND");
 }
 
 /**

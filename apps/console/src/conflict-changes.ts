@@ -1,4 +1,5 @@
 /** A conflict as the peer lists it, and the differences that a decision about it makes. */
+import { readableNodes } from "./rich-text.ts";
 import { differences } from "./values.ts";
 import type { Difference, Path } from "./values.ts";
 
@@ -18,6 +19,18 @@ export interface Conflict {
   readonly at: string;
 }
 
+/** The kinds that the console tells apart, with their labels. */
+export const KIND_LABELS = {
+  overwritten: "overwritten",
+  disputed: "disputed text",
+  orphaned: "part removed",
+  deleted: "document deleted",
+} as const;
+
+export function kindOf({ kind, word, unlisted }: Conflict): keyof typeof KIND_LABELS {
+  return (word ?? unlisted) === undefined ? kind : "disputed";
+}
+
 export function isRestorable({ word, unlisted }: Conflict): boolean {
   return word?.text !== null && unlisted === undefined;
 }
@@ -25,21 +38,32 @@ export function isRestorable({ word, unlisted }: Conflict): boolean {
 /** Content that restoring inserts has no `current`, because it replaces nothing. */
 export function changesOf(conflict: Conflict): Difference[] {
   const { kind, root, path, text, value, current, word, changes = [] } = conflict;
-  const place = root === null ? [] : [root, ...(path ?? [])];
   if (word !== undefined) {
     const hasLine = current !== undefined && word.text !== null;
-    return [
-      hasLine ? { path: place, current, value } : { path: place, current: word.current, value: word.text ?? undefined },
-    ];
+    const sides = hasLine ? { current, value } : { current: word.current, value: word.text ?? undefined };
+    return [{ path: placeOfText(conflict), ...sides }];
   }
-  const replaced = changes.flatMap((one) => differences(one.current, one.value, [one.root, ...one.path]));
+  const replaced = changes.flatMap((one) => differences(one.current, readable(one), [one.root, ...one.path]));
   // The edits of a whole document are a list of parts, and `changes` covers only its maps and arrays.
   const parts = root === null && Array.isArray(value) ? (value as (Partial<Conflict> | null)[]) : [];
   const inserted = parts.flatMap((part) =>
     part?.root && !changes.some((one) => one.root === part.root)
-      ? { path: [part.root, ...(part.path ?? [])], value: part.value }
+      ? { path: placeOfText(part), value: readable(part) }
       : [],
   );
   if (replaced.length + inserted.length > 0) return [...replaced, ...inserted];
-  return [kind === "overwritten" && path !== null ? { path: place, current, value } : { path: place, value: text }];
+  if (kind !== "overwritten" || path === null)
+    return [{ path: placeOfText(conflict), value: readableNodes(value) ?? text }];
+  return [{ path: root === null ? [] : [root, ...path], current, value: readable(conflict) }];
+}
+
+/** The peer lists current rich text as a string. If it lists nodes, the application stores them as plain JSON. */
+function readable({ current, value }: Pick<Difference, "current" | "value">): unknown {
+  return typeof current === "object" ? value : (readableNodes(value) ?? value);
+}
+
+/** The last indexes of a path into a text count the nodes of an editor, which a reader does not see. */
+function placeOfText({ root, path }: Partial<Conflict>): Path {
+  const place = typeof root === "string" ? [root, ...(path ?? [])] : [];
+  return place.slice(0, place.findLastIndex((key) => typeof key === "string") + 1);
 }

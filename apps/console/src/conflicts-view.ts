@@ -1,44 +1,128 @@
-/** The open conflicts of all documents. */
+/** The open conflicts of all documents, with a filter and pages. The controls change the URL, and the list follows it. */
 import { byId, element } from "@yarrow/ui/element";
-import { ask, LatestTask } from "./api.ts";
-import type { Conflict } from "./conflict-changes.ts";
-import { ConflictList } from "./conflict-list.ts";
-import { render } from "./render.ts";
+import { LatestTask } from "./api.ts";
+import { KIND_LABELS } from "./conflict-changes.ts";
+import { CARDS_MAX, ConflictList } from "./conflict-list.ts";
+import { findConflicts, isFiltered, skippedOf } from "./conflict-search.ts";
+import type { ConflictPage } from "./conflict-search.ts";
+import { count, formatNumber } from "./format.ts";
+import { conflictsHref, goTo, readConflictSelection, readSpace, replaceLocation } from "./location.ts";
+import { inputById, render } from "./render.ts";
+import { conflictsBySpace } from "./spaces.ts";
+import type { Status } from "./status.ts";
 
-interface Page {
-  readonly conflicts: Conflict[];
-  readonly next: string | null;
-  readonly unreadable?: string[];
-}
-
+const TYPING_DEBOUNCE_MS = 250;
 const REFRESH_MS = 2_000;
-const DOCUMENTS_MAX = 50;
+/** A slow page is read again after this multiple of the time that it took. */
+const PAUSE_FACTOR = 10;
+const PAUSE_MAX_MS = 60_000;
 
 export class ConflictsView {
-  readonly #parent = byId("conflicts-list");
-  readonly #list = new ConflictList(this.#parent, { hasNames: true });
-  readonly #task = new LatestTask((message) => render(this.#parent, element("p", { class: "error" }, message)));
+  readonly #search = inputById("conflicts-search");
+  readonly #kind = inputById("conflicts-kind");
+  readonly #list = new ConflictList(byId("conflicts-list"), { hasNames: true });
+  readonly #task = new LatestTask((message) => this.#showNothing("", drawError(message)));
+  /** Undefined until the first status has arrived. */
+  #counts: ReadonlyMap<string | undefined, number> | undefined;
+  /** The JSON of the selection that is shown or being loaded. */
+  #selection: string | undefined;
   #dueMs = 0;
 
-  /** Asks the peer again if the view is visible and its list is old. */
-  refresh(): void {
+  constructor() {
+    this.#kind.append(...Object.entries(KIND_LABELS).map(([value, label]) => element("option", { value }, label)));
+    byId("conflicts-filter").addEventListener("submit", (event) => event.preventDefault());
+    byId("conflicts-filter").addEventListener("input", () => {
+      replaceLocation(conflictsHref({ search: this.#search.value, kind: this.#kind.value }));
+      this.show(TYPING_DEBOUNCE_MS);
+    });
+    this.#turnWith(byId("conflicts-previous"), -CARDS_MAX);
+    this.#turnWith(byId("conflicts-next"), CARDS_MAX);
+  }
+
+  /** Shows the selection that the URL describes, if the view is visible. */
+  show(delayMs = 0): void {
+    if (byId("conflicts").hidden) return this.#list.cancelDialog();
+    const selection = readConflictSelection();
+    if (JSON.stringify(selection) !== this.#selection) this.#showNothing("Loading…");
+    this.#selection = JSON.stringify(selection);
+    if (this.#search.value !== selection.search) this.#search.value = selection.search;
+    this.#kind.value = selection.kind;
+    this.reload(delayMs);
+  }
+
+  /** Asks the peer again if the list is old. `status` is that of the whole process. */
+  refresh(status: Status): void {
+    this.#counts = conflictsBySpace(status);
     if (!this.#task.isRunning && performance.now() > this.#dueMs) this.reload();
   }
 
-  reload(): void {
-    if (byId("conflicts").hidden) return;
+  reload(delayMs = 0): void {
+    const counts = this.#counts;
+    if (byId("conflicts").hidden || counts === undefined) return;
+    const spaces = readSpace() === undefined ? [...counts.keys()] : [readSpace()];
+    const selection = readConflictSelection();
     this.#task.start(async (signal) => {
-      const request = { query: { limit: DOCUMENTS_MAX }, signal };
-      const { conflicts, next, unreadable } = await ask<Page>("conflicts", request);
-      this.#dueMs = performance.now() + REFRESH_MS;
-      if (conflicts.length > 0 || unreadable) this.#list.show(conflicts, next !== null, unreadable);
-      else render(this.#parent, element("p", { class: "empty" }, "No open conflicts."));
-    });
+      const startMs = performance.now();
+      const page = await findConflicts(spaces, selection, signal);
+      const pauseMs = Math.max(REFRESH_MS, PAUSE_FACTOR * (performance.now() - startMs));
+      this.#dueMs = performance.now() + Math.min(PAUSE_MAX_MS, pauseMs);
+      const total = spaces.reduce((sum, space) => sum + (this.#counts?.get(space) ?? 0), 0);
+      if (!byId("conflicts").hidden) await this.#draw(page, total, signal);
+    }, delayMs);
   }
 
   /** Removes the list of the previous space. */
   clear(): void {
     this.#task.cancel();
-    this.#list.show([]);
+    this.#selection = undefined;
+    this.#list.clear();
   }
+
+  async #draw(page: ConflictPage, total: number, signal: AbortSignal): Promise<void> {
+    const { conflicts, matches, failures } = page;
+    const selection = readConflictSelection();
+    const skipped = skippedOf(selection);
+    if (conflicts.length === 0 && skipped > 0) {
+      // The last page has become empty.
+      replaceLocation(pageHref(CARDS_MAX * Math.floor((matches - 1) / CARDS_MAX)));
+      return this.show();
+    }
+    const notes = failures.slice(0, CARDS_MAX).map(drawError);
+    const none = isFiltered(selection) ? "No conflict matches." : "No open conflicts.";
+    if (matches + failures.length === 0) notes.push(element("p", { class: "empty" }, none));
+    await this.#list.show(conflicts, notes, signal);
+    const range = `${formatNumber(skipped + 1)}–${formatNumber(skipped + conflicts.length)}`;
+    const all = describeTotal(page, isFiltered(selection) ? undefined : total);
+    render(byId("conflicts-note"), matches === conflicts.length ? count(matches, "conflict") : `${range} of ${all}`);
+    // A button with `disabled` would lose the keyboard focus on the last page.
+    byId("conflicts-previous").ariaDisabled = String(skipped === 0);
+    byId("conflicts-next").ariaDisabled = String(matches <= skipped + CARDS_MAX);
+  }
+
+  #showNothing(note: string, ...errors: readonly HTMLElement[]): void {
+    this.#list.clear(...errors);
+    render(byId("conflicts-note"), note);
+  }
+
+  #turnWith(button: HTMLElement, step: number): void {
+    button.addEventListener("click", () => {
+      if (button.ariaDisabled === "true") return;
+      goTo(pageHref(skippedOf(readConflictSelection()) + step));
+      scrollTo(0, 0);
+    });
+  }
+}
+
+function pageHref(skipped: number): string {
+  return conflictsHref({ ...readConflictSelection(), skipped: skipped > 0 ? String(skipped) : "" });
+}
+
+/** `total` is the number in the status, which is a moment older than the page. */
+function describeTotal({ matches, isComplete }: ConflictPage, total: number | undefined): string {
+  if (isComplete) return formatNumber(matches);
+  return total === undefined ? `at least ${formatNumber(matches)}` : formatNumber(Math.max(total, matches));
+}
+
+function drawError(message: string): HTMLElement {
+  return element("p", { class: "error" }, message);
 }

@@ -2,10 +2,10 @@
 import { element } from "@yarrow/ui/element";
 import { ask } from "./api.ts";
 import type { Listed, ListPage } from "./folders.ts";
-import { count, formatNumber, printable } from "./format.ts";
+import { count, formatNumber } from "./format.ts";
 import { badge, withCode } from "./render.ts";
-import { readableText } from "./rich-text.ts";
-import { differences, isFields } from "./values.ts";
+import { describeFormats, readableText } from "./rich-text.ts";
+import { differences, formatPlace, isFields } from "./values.ts";
 import type { Difference, Fields } from "./values.ts";
 
 type Roots = Readonly<Record<string, { readonly kind: string; readonly value: unknown }>>;
@@ -24,12 +24,7 @@ export type Moment = { readonly at: number } | { readonly version: string };
 /** Laying out more text than this would make the slider stutter. */
 const CHARACTERS_MAX = 100_000;
 const ROOTS_MAX = 100;
-const TYPES: Readonly<Record<string, string>> = {
-  text: "Y.Text",
-  map: "Y.Map",
-  array: "Y.Array",
-  xml: "Y.XmlFragment",
-};
+const KINDS: Readonly<Record<string, string>> = { text: "plain text", map: "fields", array: "list", xml: "rich text" };
 
 /** The name goes in the query, because a browser would rewrite a path such as `a/../b`. */
 export function readContent(
@@ -55,13 +50,20 @@ export function compareRoots(now: Roots, wanted: Roots): Difference[] {
     // A map that only one side has is compared field by field too.
     const missing = roots.some((root) => root?.kind === "map") ? {} : undefined;
     const stored = roots.map((root) => root?.value ?? missing);
-    const readable = roots.map((root, side) =>
-      root?.kind === "xml" ? readableText(root.value as string, "formatted") : stored[side],
-    );
-    // The XML itself shows a difference that the readable form omits.
-    const [current, value] = readable[0] === readable[1] ? stored : readable;
-    return differences(current, value, [name]);
+    const isXml = roots.some((root) => root?.kind === "xml");
+    return differences(stored[0], stored[1], [name]).map((difference) => withReadableText(difference, isXml));
   });
+}
+
+function withReadableText(difference: Difference, isXml: boolean): Difference {
+  const readable = (side: unknown): unknown => {
+    if (typeof side !== "string") return side;
+    return isXml ? readableText(side, "formatted") : describeFormats(side);
+  };
+  const current = readable(difference.current);
+  const value = readable(difference.value);
+  // The XML itself shows a difference that the readable form omits.
+  return current === value ? difference : { ...difference, current, value };
 }
 
 /** Undefined unless the document is a record. */
@@ -90,12 +92,12 @@ export function drawContent(content: Content): HTMLElement[] {
     return element(
       "section",
       {},
-      element("h3", {}, element("bdi", {}, printable(name)), badge("neutral", TYPES[kind] ?? kind)),
+      element("h3", {}, element("bdi", {}, formatPlace([name])), badge("neutral", KINDS[kind] ?? kind)),
       element("pre", { "data-kind": kind }, text.slice(0, share)),
       ...(text.length > share ? [note(cut)] : []),
     );
   });
-  if (all.length > shown.length) parts.push(note(`Showing ${ROOTS_MAX} of ${count(all.length, "root")}.`));
+  if (all.length > shown.length) parts.push(note(`Showing ${ROOTS_MAX} of ${count(all.length, "part")}.`));
   if (whole === false) parts.unshift(note("Some content is missing, because part of the history is damaged."));
   return parts;
 }

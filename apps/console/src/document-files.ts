@@ -1,6 +1,6 @@
 /** The files of the open document. A file is only ever saved, never shown, because it may be a page with scripts. */
 import { byId, element } from "@yarrow/ui/element";
-import { ask, download, LatestTask } from "./api.ts";
+import { ask, describeError, download, LatestTask } from "./api.ts";
 import { toast } from "./dialog.ts";
 import { formatBytes, formatTime, printable } from "./format.ts";
 import { badge, render, table } from "./render.ts";
@@ -18,11 +18,12 @@ interface ListedFile {
 const REFRESH_MS = 3_000;
 /** How long the browser gets to start saving a download. */
 const SAVE_MS = 60_000;
-const COLUMNS = ["File", "Type", "Size", "By", "Added", "Id"];
+const COLUMNS = ["File", "Type", "Size", "By", "Added"];
 
 export class DocumentFiles {
   readonly #listing = new LatestTask((message) => this.#draw([], message));
-  readonly #saving = new LatestTask(toast);
+  /** The running downloads, by {@link keyOf}. They go on when the user opens another document. */
+  readonly #downloads = new Set<string>();
   #name: string | undefined;
   #files: readonly ListedFile[] = [];
   #askedMs = Number.NEGATIVE_INFINITY;
@@ -31,14 +32,14 @@ export class DocumentFiles {
     byId("reader-files").addEventListener("click", ({ target }) => {
       const id = (target as Element).closest("button")?.dataset["file"];
       const file = this.#files.find((one) => one.id === id);
-      if (file !== undefined) this.#saving.start((signal) => this.#save(file, signal));
+      if (file !== undefined) void this.#save(file);
     });
+    addEventListener("beforeunload", (event) => this.#downloads.size > 0 && event.preventDefault());
   }
 
   open(name: string | undefined): void {
     this.#name = name;
     this.#listing.cancel();
-    this.#saving.cancel();
     this.#askedMs = Number.NEGATIVE_INFINITY;
     this.#draw([]);
     this.refresh();
@@ -55,30 +56,46 @@ export class DocumentFiles {
     });
   }
 
-  async #save({ id, filename }: ListedFile, signal: AbortSignal): Promise<void> {
-    const blob = await download("files/", { query: { name: this.#name, file: id }, signal });
-    const href = URL.createObjectURL(new Blob([blob], { type: "application/octet-stream" }));
-    element("a", { href, download: filename }).click();
-    setTimeout(() => URL.revokeObjectURL(href), SAVE_MS);
+  async #save({ id, filename }: ListedFile): Promise<void> {
+    const key = keyOf(this.#name, id);
+    if (this.#downloads.has(key)) return;
+    this.#downloads.add(key);
+    this.#draw(this.#files);
+    try {
+      const blob = await download("files/", { query: { name: this.#name, file: id } });
+      const href = URL.createObjectURL(new Blob([blob], { type: "application/octet-stream" }));
+      element("a", { href, download: filename }).click();
+      setTimeout(() => URL.revokeObjectURL(href), SAVE_MS);
+    } catch (error) {
+      toast(`The download of ${printable(filename)} failed. ${describeError(error)}`);
+    }
+    this.#downloads.delete(key);
+    this.#draw(this.#files);
   }
 
   #draw(files: readonly ListedFile[], failure?: string): void {
     this.#files = files;
     byId("reader-files").hidden = files.length === 0 && failure === undefined;
+    const rows = files.map((file) => drawRow(file, this.#downloads.has(keyOf(this.#name, file.id))));
     render(
       byId("reader-files"),
       element("h3", {}, "Files"),
-      ...(files.length === 0 ? [] : [table("Files", COLUMNS, files.map(drawRow))]),
+      ...(files.length === 0 ? [] : [table("Files", COLUMNS, rows)]),
       ...(failure === undefined ? [] : [element("p", { class: "error" }, failure)]),
     );
   }
 }
 
-function drawRow({ id, filename, type, bytes, by, at, complete }: ListedFile): HTMLElement {
+function keyOf(name: string | undefined, id: string): string {
+  return JSON.stringify([name, id]);
+}
+
+function drawRow({ id, filename, type, bytes, by, at, complete }: ListedFile, isDownloading: boolean): HTMLElement {
   const name = element("bdi", {}, printable(filename));
   const first = complete
     ? [element("button", { class: "button", "data-file": id }, name)]
     : [name, " ", badge("warning", "Incomplete")];
-  const cells = [type, formatBytes(bytes), printable(by ?? "–"), formatTime(at), element("code", {}, id)];
-  return element("tr", {}, element("th", { scope: "row" }, ...first), ...cells.map((cell) => element("td", {}, cell)));
+  if (isDownloading) first.push(" ", badge("neutral", "Downloading…"));
+  const cells = [type, formatBytes(bytes), printable(by ?? "–"), formatTime(at)].map((cell) => element("td", {}, cell));
+  return element("tr", { "data-key": id }, element("th", { scope: "row" }, ...first), ...cells);
 }

@@ -6,7 +6,7 @@ import { count, formatNumber } from "./format.ts";
 import { readPage } from "./listing.ts";
 import type { Page } from "./listing.ts";
 import { columnsOf, drawTable } from "./listing-table.ts";
-import { changedHref, readListing } from "./location.ts";
+import { changedHref, goTo, readListing, replaceLocation } from "./location.ts";
 import type { Listing } from "./location.ts";
 import { inputById, render } from "./render.ts";
 
@@ -34,7 +34,7 @@ export class DocumentFinder {
       const search = this.#text.value;
       const deleted = this.#deleted.checked ? "true" : "";
       const fold = this.#fold.checked ? "true" : "";
-      history.replaceState(null, "", changedHref({ search, deleted, fold, ...FIRST_PAGE }));
+      replaceLocation(changedHref({ search, deleted, fold, ...FIRST_PAGE }));
       this.show(TYPING_DEBOUNCE_MS);
     });
     byId("search").addEventListener("submit", (event) => {
@@ -46,18 +46,14 @@ export class DocumentFinder {
       target.closest("tbody tr")?.querySelector("a")?.click();
     });
     byId("page-previous").addEventListener("click", () => {
-      location.hash = changedHref(this.#previous.get(JSON.stringify(readListing())) ?? FIRST_PAGE);
+      goTo(changedHref(this.#previous.get(JSON.stringify(readListing())) ?? FIRST_PAGE));
     });
     byId("page-next").addEventListener("click", () => {
       if (this.#page?.next === undefined) return;
       const { after, skipped } = readListing();
-      location.hash = changedHref({
-        after: this.#page.next,
-        skipped: String(Number(skipped) + this.#page.rows.length),
-      });
+      goTo(changedHref({ after: this.#page.next, skipped: String(Number(skipped) + this.#page.rows.length) }));
       if (this.#previous.size === PAGES_REMEMBERED_MAX) this.#previous.clear();
       this.#previous.set(JSON.stringify(readListing()), { after, skipped });
-      this.show();
     });
   }
 

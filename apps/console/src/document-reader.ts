@@ -211,6 +211,6 @@ export class DocumentReader {
   }
 }
 
-function describe({ state, bytes, fingerprint }: Listed): string {
-  return state === "deleted" ? "Deleted" : `${formatBytes(bytes)} stored · fingerprint ${fingerprint.slice(0, 8)}`;
+function describe({ state, bytes }: Listed): string {
+  return state === "deleted" ? "Deleted" : `${formatBytes(bytes)} stored`;
 }

@@ -2,10 +2,11 @@
 import { byId, element } from "@yarrow/ui/element";
 import { ask, LatestTask, readAuthor } from "./api.ts";
 import { readConflicts } from "./conflict-actions.ts";
-import { ConflictList } from "./conflict-list.ts";
+import { CARDS_MAX, ConflictList } from "./conflict-list.ts";
 import { toast } from "./dialog.ts";
 import { offerRestore } from "./document-actions.ts";
-import { formatTime, printable } from "./format.ts";
+import { formatNumber, formatTime, printable } from "./format.ts";
+import { conflictsHref } from "./location.ts";
 import { badge, render } from "./render.ts";
 
 interface Version {
@@ -39,7 +40,7 @@ export class DocumentVersions {
     this.#name = name;
     this.#listing.cancel();
     this.#restoring.cancel();
-    this.#conflicts.show([]);
+    this.#conflicts.clear();
     render(this.#list);
   }
 
@@ -52,7 +53,10 @@ export class DocumentVersions {
     if (name === undefined) return;
     this.#dueMs = performance.now() + REFRESH_MS;
     this.#listing.start(async (signal) => {
-      this.#conflicts.show(await readConflicts(name, signal));
+      const conflicts = await readConflicts(name, signal);
+      const href = conflictsHref({ search: `"${name}"` });
+      const all = element("a", { href }, `Show all ${formatNumber(conflicts.length)} conflicts`);
+      await this.#conflicts.show(conflicts.slice(0, CARDS_MAX), conflicts.length > CARDS_MAX ? [all] : [], signal);
       const { versions } = await ask<{ versions: Version[] }>("versions/", { query: { name }, signal });
       const none = element("li", { class: "hint" }, "This document has no named versions.");
       render(this.#list, ...(versions.length === 0 ? [none] : versions.map(drawVersion)));

@@ -42,6 +42,12 @@ export function peerLabel(peerId: string, name: string | null | undefined): stri
   return name ? `${printable(name)} (${shortId(peerId)})` : shortId(peerId);
 }
 
+/** Capitalizes a message of the peer, unless it begins with a path, an identifier or one of these names. */
+export function asSentence(message: string, names: readonly string[]): string {
+  const startsWithName = names.some((name) => name !== "" && message.startsWith(`${name} `));
+  return startsWithName ? message : message.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase());
+}
+
 /** Escapes control characters and text direction overrides, with which one name could pass for another. */
 export function printable(name: string): string {
   return name.replaceAll(

@@ -19,7 +19,8 @@ import { DocumentFinder } from "./document-finder.ts";
 import { DocumentReader } from "./document-reader.ts";
 import { FolderTree } from "./folder-tree.ts";
 import { formatNumber, formatTime, peerLabel, printable } from "./format.ts";
-import { changedHref, readListing, readLocation, readSpace, takeCode, VIEWS } from "./location.ts";
+import { changedHref, followMoves, goTo, readListing, readLocation, readSpace, VIEWS } from "./location.ts";
+import type { Move } from "./location.ts";
 import { Overview } from "./overview.ts";
 import { badge, inputById, render } from "./render.ts";
 import { showSpaceChoice, startSpaceChoice } from "./spaces.ts";
@@ -42,16 +43,7 @@ let refreshedMs = 0;
 
 startTheme(byId("theme-choice"));
 const clearSqlResult = startSqlView();
-startSpaceChoice(() => {
-  overview.clear();
-  activity.clear();
-  conflicts.clear();
-  folders.clear();
-  finder.clear();
-  reader.open(undefined);
-  clearSqlResult();
-  showView();
-});
+startSpaceChoice();
 session.addEventListener("unauthorized", () => {
   needsToken = true;
   showView();
@@ -80,30 +72,40 @@ byId("sign-in").addEventListener("submit", (event) => {
   void authenticate(field.value.trim(), "That is not this peer's admin token.").then(showView);
   field.value = "";
 });
-addEventListener("hashchange", ({ oldURL }) => void navigate(new URL(oldURL).hash));
+followMoves((move) => void navigate(move));
 void pollStatus({ onStatus, onUnreachable });
-await navigate("");
 
 function closeDocument(): void {
-  location.hash = changedHref({ name: "" });
+  goTo(changedHref({ name: "" }));
 }
 
-async function navigate(earlier: string): Promise<void> {
+async function navigate({ target, code, accept, undo }: Move): Promise<void> {
   // A question belongs to the page on which it was asked.
   document.querySelector("dialog")?.close();
-  const code = takeCode(earlier);
   if (code !== undefined) await authenticate(code, "The link has expired or was already used.");
-  if (reader.isEdited && readLocation().name !== reader.name) {
-    const wanted = location.href;
-    history.replaceState(null, "", earlier);
-    const edits = reader.readEdits();
-    const body: HTMLElement[] = [element("p", {}, "Your changes to this record have not been saved.")];
-    if (edits.length > 0) body.push(drawChanges(edits, "Discarded"));
-    if (!(await confirmAction({ title: "Discard your changes?", body, action: "Discard", isDestructive: true })))
-      return;
-    history.replaceState(null, "", wanted);
-  }
+  const space = readSpace();
+  const keepsDocument = target.space === space && target.view === "documents" && target.name === reader.name;
+  if (reader.isEdited && !keepsDocument && !(await confirmDiscard())) return undo();
+  accept();
+  if (readSpace() !== space) clearSpace();
   showView();
+}
+
+function confirmDiscard(): Promise<boolean> {
+  const edits = reader.readEdits();
+  const body: HTMLElement[] = [element("p", {}, "Your changes to this record have not been saved.")];
+  if (edits.length > 0) body.push(drawChanges(edits, "Discarded"));
+  return confirmAction({ title: "Discard your changes?", body, action: "Discard", isDestructive: true });
+}
+
+function clearSpace(): void {
+  overview.clear();
+  activity.clear();
+  conflicts.clear();
+  folders.clear();
+  finder.clear();
+  reader.open(undefined);
+  clearSqlResult();
 }
 
 async function authenticate(secret: string, refusal: string): Promise<void> {
@@ -132,7 +134,7 @@ function showView(): void {
   for (const each of VIEWS) byId(each).hidden = isLocked || each !== view;
   for (const tab of byId("tabs").querySelectorAll("a")) tab.ariaCurrent = tab.dataset["view"] === view ? "page" : null;
   void activity.refresh();
-  conflicts.reload();
+  conflicts.show();
   const before = reader.name;
   const row = byId("results").querySelector<HTMLElement>("a[aria-current]");
   if (!isLocked) reader.open(view === "documents" ? name : undefined);
@@ -165,7 +167,7 @@ function onStatus({ peer, space }: Report): void {
   overview.show(status);
   render(byId("conflicts-count"), status.conflicts > 0 ? ` (${formatNumber(status.conflicts)})` : "");
   void activity.refresh();
-  conflicts.refresh();
+  conflicts.refresh(peer);
   const { state, progress } = status.query;
   byId("indexing").hidden = state !== "building";
   render(byId("indexing"), `Building the index for search and SQL: ${Math.floor(100 * (progress ?? 0))} % done.`);

@@ -37,7 +37,8 @@ export class Overview {
     const isReplica = spaces === null || status.clusterId !== null || status.filling !== null;
     this.#showHealth(tone, word, spaces === null ? summarize(links) : summarizeSpaces(spaces));
     this.#set.hidden = spaces !== null;
-    render(byId("identity"), element("code", {}, peerLabel(status.peerId, status.name)), badge(tone, word));
+    const label = peerLabel(status.peerId, status.name);
+    render(byId("identity"), element("bdi", { title: label }, printable(status.name) || label), badge(tone, word));
     this.#fingerprint.show(status.root, "");
     render(
       byId("report"),
@@ -67,7 +68,7 @@ export class Overview {
     // A redraw would show the old status as current.
     this.#status = undefined;
     this.#showHealth("unknown", "Health unknown", "The figures below are out of date.");
-    render(byId("identity"), ...byId("identity").querySelectorAll("code"), badge("bad", "Unreachable"));
+    render(byId("identity"), ...byId("identity").querySelectorAll("bdi"), badge("bad", "Unreachable"));
   }
 
   #showHealth(tone: Tone | "unknown", word: string, summary: string): void {

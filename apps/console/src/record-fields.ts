@@ -4,6 +4,7 @@ import { namesOf } from "./authors.ts";
 import type { Authored } from "./authors.ts";
 import { count, formatMinute, formatNumber, printable } from "./format.ts";
 import { render } from "./render.ts";
+import { isRichText, readableText } from "./rich-text.ts";
 import { formatPath, inDisplayOrder, InputError, isFields, isNested, parseLike } from "./values.ts";
 import type { Path } from "./values.ts";
 
@@ -19,7 +20,7 @@ const DEPTH_MAX = 4;
 /** A longer value is cut short, and cannot be edited. */
 const CHARACTERS_MAX = 100_000;
 const LINE_CHARACTERS_MAX = 40;
-const TYPES: Readonly<Record<string, string>> = { string: "text", object: "JSON" };
+const TYPES: Readonly<Record<string, string>> = { string: "text", boolean: "true or false", object: "JSON" };
 
 export function drawFields(value: unknown, isEditable: boolean, path: Path = []): Drawn {
   const size = isNested(value) ? Object.keys(value).length : 0;
@@ -39,13 +40,15 @@ export function drawFields(value: unknown, isEditable: boolean, path: Path = [])
 
 /** Draws any value as one field. */
 export function drawField(value: unknown, isEditable: boolean, path: Path = []): Drawn {
-  const text = typeof value === "string" ? value : JSON.stringify(value, undefined, 2);
+  const source = typeof value === "string" ? value : JSON.stringify(value, undefined, 2);
+  const isRich = isRichText(source);
+  const text = isRich ? readableText(source) : source;
   const name = formatPath(path) || "The record";
   const isLong = path.length === 0 || text.length > LINE_CHARACTERS_MAX || /[\r\n]/.test(text);
   const attributes = { class: isLong ? "entry wide" : "entry", "data-type": typeof value };
-  const type = element("small", {}, TYPES[typeof value] ?? typeof value);
-  const title = element("span", {}, element("bdi", {}, formatPath(path.slice(-1)) || "data"), " ", type);
-  if (!isEditable || text.length > CHARACTERS_MAX) {
+  const type = element("small", {}, isRich ? "rich text" : (TYPES[typeof value] ?? typeof value));
+  const title = element("span", {}, element("bdi", {}, formatPath(path.slice(-1)) || "All fields"), " ", type);
+  if (!isEditable || isRich || text.length > CHARACTERS_MAX) {
     const node = element("div", attributes, title, element("p", {}, text.slice(0, CHARACTERS_MAX)), authorSlot(path));
     if (text.length > CHARACTERS_MAX)
       type.append(`, the first ${formatNumber(CHARACTERS_MAX)} of ${count(text.length, "character")}`);

@@ -7,7 +7,7 @@ import type { NamedRecord } from "./listing.ts";
 import { readableText } from "./rich-text.ts";
 import { fold, isIn } from "./search-words.ts";
 import type { Word } from "./search-words.ts";
-import { isNested } from "./values.ts";
+import { keysAndValuesOf } from "./values.ts";
 
 type Past = Content & { readonly changedAt: string | null };
 
@@ -72,11 +72,4 @@ function linesOf({ roots }: Content): string[] {
   return Object.values(roots).flatMap(({ kind, value }) =>
     keysAndValuesOf(kind === "xml" && typeof value === "string" ? readableText(value) : value),
   );
-}
-
-function keysAndValuesOf(value: unknown): string[] {
-  if (typeof value === "string") return value.split("\n");
-  if (!isNested(value)) return value === null ? [] : [JSON.stringify(value)];
-  if (Array.isArray(value)) return value.flatMap(keysAndValuesOf);
-  return Object.entries(value).flatMap(([key, inner]) => [key, ...keysAndValuesOf(inner)]);
 }

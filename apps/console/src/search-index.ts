@@ -20,13 +20,22 @@ const CONTEXT_CHARACTERS = 1_000;
 
 /** The strings of a document without the tags of rich text, and its link addresses, captions and mentions. */
 const TEXT = "concat_ws(char(10), text, attributes)";
-/** The rest of what a reader sees, one per line. The names of roots are left out, because most documents share them. */
-const KEYS_AND_NUMBERS = `(
+/** The other words that a reader sees, one per line. The names of roots are left out, because most documents share them. */
+const KEYS = `(
   SELECT group_concat(concat_ws(char(10),
     iif(typeof(key) = 'text' AND path != '$', key || ':', NULL),
-    CASE WHEN type IN ('integer', 'real') THEN atom WHEN type IN ('true', 'false') THEN type END
+    iif(type IN ('true', 'false'), type, NULL)
   ), char(10)) FROM json_tree(body)
 )`;
+/**
+ * The JSON of the maps and arrays, with each number on its own line. It spells numbers as the page does, whereas SQLite
+ * would write 0.00005 as 5.0e-05, and 1/3 with one more digit. Only a {@link NUMERAL} is searched in it.
+ */
+const NUMBERS = `(
+  SELECT group_concat(${[":", ",", "[", "]", "}"].reduce((json, sign) => `replace(${json}, '${sign}', char(10))`, "value")})
+  FROM json_each(body) WHERE type IN ('object', 'array')
+)`;
+const NUMERAL = /^(?=.*\d)[-+.\de]+$/;
 
 /** The part of `whole` around a `position` in its folded form. Folding changes lengths, which three steps correct. */
 const CONTEXT = `(
@@ -48,7 +57,8 @@ export async function searchIndex(
   const bind = (value: string | number): string => `?${params.push(value)}`;
   const has = (column: string, word: Word, edge = ""): string =>
     `(${word.map((spelling) => `instr(${column}, ${bind(edge + spelling + edge)}) > 0`).join(" OR ")})`;
-  const scores = words.map((word) => `2 * ${has("content", word, "\n")} + ${has("folded_name", word)}`);
+  const contentFor = (word: Word): string => (isNumeral(word) ? "concat(content, numbers)" : "content");
+  const scores = words.map((word) => `2 * ${has(contentFor(word), word, "\n")} + ${has("folded_name", word)}`);
   const path = ["$.data", ...keysOf(sort.replace(/^-/, "")).map((key) => JSON.stringify(key))].join(".");
   const order = `${fold === "" ? "field" : "fold(field)"} ${sort.startsWith("-") ? "DESC" : ""}, score DESC, name`;
   const positions = words.flat().map((spelling) => `nullif(instr(fold(whole), ${bind(spelling)}), 0)`);
@@ -56,13 +66,14 @@ export async function searchIndex(
   const sql = `
     WITH scanned AS (
       SELECT id, name, ${folded("name")} AS folded_name,
-        concat_ws(char(10), '', ${folded(TEXT)}, ${folded(KEYS_AND_NUMBERS)}, '') AS content
+        concat_ws(char(10), '', ${folded(TEXT)}, ${folded(KEYS)}, '') AS content,
+        ${words.some(isNumeral) ? NUMBERS : "NULL"} AS numbers
       FROM documents LEFT JOIN shown_attributes USING (id)
       WHERE name >= ${bind(folder)} AND name < ${bind(folder + PREFIX_END)} LIMIT -1 OFFSET 0
     ), found AS MATERIALIZED (
       SELECT id, name, ${scores.join(" + ")} AS score,
         ${sort === "" ? "NULL" : `(SELECT json_extract(body, ${bind(path)}) FROM documents WHERE id = scanned.id)`} AS field
-      FROM scanned WHERE ${words.map((word) => `(${has("folded_name", word)} OR ${has("content", word)})`).join(" AND ")}
+      FROM scanned WHERE ${words.map((word) => `(${has("folded_name", word)} OR ${has(contentFor(word), word)})`).join(" AND ")}
     ), page AS (
       SELECT id, field, score FROM found ORDER BY ${order} LIMIT ${bind(limit)} OFFSET ${bind(offset)}
     ), texts AS (
@@ -83,6 +94,10 @@ export async function searchIndex(
     return { name, text, value: isFields(data) ? data : {} };
   });
   return { rows, total: found.rows[0]?.[3] ?? 0 };
+}
+
+function isNumeral(word: Word): boolean {
+  return word.some((spelling) => NUMERAL.test(spelling));
 }
 
 /** `lower` does the same for ASCII, and is several times faster. */

@@ -18,6 +18,8 @@ const EXCERPT_CHARACTERS = 120;
 const PHRASE_OR_WORD = /["“„]([^"“”]*)["“”]?|\S+/g;
 /** A user types `Müller, Ann` or `town: Ulm`, although no value has that comma or colon. */
 const PUNCTUATION = /^[(¿¡](?=[\p{L}\p{N}])|(?<=[^,.:!?)、。])[,.:!?)、。]+$/gu;
+/** JSON has the price 4.50 as 4.5, 5e-5 as 0.00005, and 0.0000001 as 1e-7. Leading zeros stay, because 007 is a code. */
+const RESPELLED = /\.\d*0$|e|^-?0?\.0{6}|^-?[1-9]\d{21}/;
 
 export function fold(text: string): string {
   return foldField(text) as string;
@@ -31,8 +33,7 @@ export function wordsOf(search: string): Word[] {
   );
   const words = [...new Set(typed.map(fold))].filter((word) => word !== "");
   if (words.length > WORDS_MAX) throw new InputError(`Search for at most ${WORDS_MAX} words, or put them in "quotes".`);
-  // JSON has the price 4.50 as 4.5.
-  return words.map((word) => (isDecimal(word) && /\.\d*0$/.test(word) ? [word, String(Number(word))] : [word]));
+  return words.map((word) => (isDecimal(word) && RESPELLED.test(word) ? [word, String(Number(word))] : [word]));
 }
 
 export function isIn(folded: string, word: Word): boolean {

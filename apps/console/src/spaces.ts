@@ -1,7 +1,7 @@
 /** The space selector, and the overview's table of spaces. */
 import { byId, element } from "@yarrow/ui/element";
 import { formatBytes, formatNumber } from "./format.ts";
-import { readSpace, spaceHref } from "./location.ts";
+import { goTo, readSpace, spaceHref } from "./location.ts";
 import { badge, render, table } from "./render.ts";
 import type { Space, Status, Tone } from "./status.ts";
 
@@ -16,26 +16,13 @@ const STATES: Readonly<Record<Space["state"], readonly [label: string, tone: Ton
   away: ["Away", "neutral"],
 };
 
-/** Calls `onChange` when the user has chosen another space, with the selector, a link or the Back button. */
-export function startSpaceChoice(onChange: () => void): void {
-  let current = readSpace();
-  const check = (): void => {
-    if (readSpace() === current) return;
-    current = readSpace();
-    onChange();
-  };
-  // Loading the page again would sign the user out.
-  const go = (href: string): void => {
-    history.pushState(null, "", href);
-    check();
-  };
-  addEventListener("popstate", check);
-  selector().addEventListener("change", () => go(spaceHref(selector().value || undefined)));
+export function startSpaceChoice(): void {
+  selector().addEventListener("change", () => goTo(spaceHref(selector().value || undefined)));
   byId("report").addEventListener("click", (event) => {
     const link = (event.target as Element).closest<HTMLAnchorElement>("a[data-space]");
     if (link === null || event.ctrlKey || event.metaKey || event.shiftKey) return;
     event.preventDefault();
-    go(link.href);
+    goTo(link.href);
     byId("main").focus();
   });
 }
@@ -45,6 +32,14 @@ export function spaceOfFolder(folder: string): string | undefined {
   const hosted = Array.from(selector().options, ({ value }) => value).filter(Boolean);
   const candidates = folder === "" ? [] : [folder.split("/")[0] ?? "", UNLISTED];
   return readSpace() ?? candidates.find((name) => hosted.includes(name));
+}
+
+/** The number of open conflicts in each space that has any. A peer without spaces has them under `undefined`. */
+export function conflictsBySpace({ spaces, conflicts }: Status): Map<string | undefined, number> {
+  if (spaces === null) return new Map([[undefined, conflicts]]);
+  const counts = spaces.map((space) => [space.name, space.conflicts] as const);
+  const unlisted = counts.reduce((rest, [, count]) => rest - count, conflicts);
+  return new Map([...counts, [UNLISTED, unlisted] as const].filter(([, count]) => count > 0));
 }
 
 /** Updates the selector, which is hidden on a peer without spaces. */
@@ -65,18 +60,24 @@ export function showSpaceChoice({ spaces, clusterId, filling }: Status): void {
 /** Spaces that are hosted elsewhere come last. */
 export function drawSpaces(spaces: readonly Space[]): HTMLElement {
   const rows = spaces.toSorted((a, b) => Number(a.state === "away") - Number(b.state === "away")).map(drawSpace);
-  return table("Spaces", ["Space", "State", "Role", "Documents", "Storage", "Sessions", "Links"], rows);
+  return table("Spaces", ["Space", "State", "Conflicts", "Role", "Documents", "Storage", "Sessions", "Links"], rows);
 }
 
 function drawSpace(space: Space): HTMLElement {
-  const { name, state, closed, role, documents, bytes, sessions, links, equalLinks, downLinks } = space;
+  const { name, state, closed, role, documents, conflicts, bytes, sessions, links, equalLinks, downLinks } = space;
   const [label, tone] = STATES[state];
   const open = links === 0 ? "None" : `${links} open, ${equalLinks} in sync`;
   const linked = downLinks === 0 ? open : `${links} open, ${downLinks} down`;
+  const toConflicts = {
+    href: spaceHref(name, "conflicts"),
+    "data-space": name,
+    title: `Show the conflicts of ${name}`,
+  };
+  const disputed = conflicts === 0 ? "None" : element("a", toConflicts, formatNumber(conflicts));
   const figures =
     role === null
-      ? Array.from({ length: 5 }, () => "–")
-      : [role, formatNumber(documents), formatBytes(bytes), formatNumber(sessions), linked];
+      ? Array.from({ length: 6 }, () => "–")
+      : [disputed, role, formatNumber(documents), formatBytes(bytes), formatNumber(sessions), linked];
   const title = role === null ? name : element("a", { href: spaceHref(name), "data-space": name }, name);
   return element(
     "tr",

@@ -1,5 +1,6 @@
 /** Compares, summarizes and patches JSON values. */
 import { printable } from "./format.ts";
+import { isRichText, readableText } from "./rich-text.ts";
 
 export type Fields = Readonly<Record<string, unknown>>;
 export type Path = readonly (string | number)[];
@@ -16,6 +17,8 @@ export class InputError extends Error {}
 
 const SUMMARY_CHARACTERS_MAX = 200;
 const TITLES = new Set(["title", "name", "label"]);
+/** The roots in which the usual editors keep their text. Their names mean nothing to a reader. */
+const EDITOR_ROOTS = new Set(["default", "prosemirror", "root", "document-store", "quill", "monaco", "codemirror"]);
 
 export function isFields(value: unknown): value is Fields {
   return isNested(value) && !Array.isArray(value);
@@ -37,12 +40,30 @@ export function inDisplayOrder(fields: Iterable<[string, unknown]>): [string, un
 }
 
 export function formatPath(path: Path): string {
-  return printable(path.map((key) => (typeof key === "number" ? `#${key + 1}` : key)).join(" › "));
+  return printable(path.map((key) => (typeof key === "number" ? `item ${key + 1}` : key)).join(" › "));
+}
+
+/** Names a place in a document. Its path starts with the root. */
+export function formatPlace([root, ...path]: Path): string {
+  if (root === undefined) return "Document";
+  if (root === "data") return formatPath(path) || "Fields";
+  // Only a map begins with a key. In rich text, the indexes count nodes that a reader does not see.
+  const isText = EDITOR_ROOTS.has(String(root)) && typeof path[0] !== "string";
+  return formatPath(isText ? ["Text", ...path.filter((key) => typeof key === "string")] : [root, ...path]);
+}
+
+/** The keys, numbers and lines of text that a reader sees in a value. */
+export function keysAndValuesOf(value: unknown): string[] {
+  if (typeof value === "string") return value.split("\n");
+  if (!isNested(value)) return value === null || value === undefined ? [] : [JSON.stringify(value)];
+  if (Array.isArray(value)) return value.flatMap(keysAndValuesOf);
+  return Object.entries(value).flatMap(([key, inner]) => [key, ...keysAndValuesOf(inner)]);
 }
 
 /** One short line. */
 export function summarize(value: unknown): string {
   let text = isNested(value) ? "" : String(value);
+  if (isRichText(text)) text = readableText(text);
   for (const [key, part] of isNested(value) ? Object.entries(value) : []) {
     if (text.length > SUMMARY_CHARACTERS_MAX) break;
     if (text !== "") text += isNested(part) ? " · " : ", ";

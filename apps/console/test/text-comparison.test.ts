@@ -32,10 +32,10 @@ test.each([
 ])("[CON770] marked %j is shown as %j", (text, shown) => expect(revealInvisible(text)).toBe(shown));
 
 test.each([
-  ['<paragraph>a <bold>b</bold> <link href="x">c</link></paragraph>', 'a <bold>b</bold> <link href="x">c</link>'],
-  ['<heading level="2" textAlign="center">a</heading>', '## <heading textAlign="center">a'],
-  ['<paragraph id="7" textAlignment="left">a</paragraph><codeblock>b</codeblock>', "a\n<codeblock>b"],
-])("[CON770] the formatting of %s is compared as tags", (xml, text) => {
+  ['<paragraph>a <bold>b</bold> <link href="x">c</link></paragraph>', "a [b] (bold) [c] (link, to x)"],
+  ['<heading level="2" textAlign="center">a</heading>', "## [heading, text align center] a"],
+  ['<paragraph id="7" textAlignment="left">a</paragraph><codeblock>b</codeblock>', "a\n[code] b"],
+])("[CON770] the formatting of %s is compared in words", (xml, text) => {
   expect(readableText(xml, "formatted")).toBe(text);
 });
 
@@ -43,7 +43,7 @@ test.each([
   [
     "inserted text replaces nothing",
     { kind: "orphaned", root: "body", path: [0], current: "Stays.", value: "New.", text: "New." },
-    [{ path: ["body", 0], value: "New." }],
+    [{ path: ["body"], value: "New." }],
   ],
   [
     "a word in a very long line is compared alone",

@@ -69,7 +69,7 @@ describe("a choice", () => {
     await expectMarks(page, `#conflicts .conflict:has(a:text-is("${name}-space"))`).toEqual(["␣"]);
   });
 
-  test("[CON770] shows each side of a joined word, and that dismissing discards both", async () => {
+  test("[CON770, CON1753] shows each side of a joined word, and that dismissing discards both", async () => {
     const base = new Y.Doc();
     const paragraph = new Y.XmlElement("paragraph");
     paragraph.insert(0, [new Y.XmlText("Give 10 mg.")]);
@@ -93,8 +93,12 @@ describe("a choice", () => {
     const page = await edit("dose", {}, await serve("south", "--peer", sites[0].url));
     const sortedMarks = (place) => soon(async () => (await page.locator(place).allInnerTexts()).sort());
     await sortedMarks("#reader :is(del, ins)").toEqual(["15", "20", "25", "25"]);
+    expect(await page.locator("#reader-conflicts tbody th").allInnerTexts()).toEqual(["Text", "Text"]);
     await choose(page, "dismiss");
     await sortedMarks("dialog ins").toEqual(["15", "20"]);
+    expect((await page.locator("#reader, dialog").allInnerTexts()).join()).not.toMatch(
+      /hidden|default|Y\.Xml|[0-9a-f]{8}/,
+    );
     await page.keyboard.press("Escape");
     await page.click('.conflict:has(ins:text-is("20")) [data-action="restore"]');
     await expectMarks(page, "dialog").toEqual(["25", "20"]);
@@ -120,8 +124,8 @@ describe("a choice", () => {
     await merge(name, doc);
     const page = await openDocument(peer, name);
     await page.click("#reader-versions button");
-    await expectText(page, "dialog tbody", "Pay the <bold>annual</bold> fee to R&D");
-    await expectMarks(page, "dialog").toEqual(["<bold>", "</bold>"]);
+    await expectText(page, "dialog tbody", "Pay the [annual] (bold) fee to R&D");
+    await expectMarks(page, "dialog").toEqual(["[", "] (bold)"]);
   });
 
   test("[CON770] shows the formatting in which the sides of a conflict differ, also to a reader", async () => {
@@ -136,13 +140,13 @@ describe("a choice", () => {
     const page = await edit("styled");
     for (const action of ["dismiss", "restore"]) {
       await choose(page, action);
-      await expectMarks(page, "dialog").toEqual(["bold", "bold", "italic", "italic"]);
+      await expectMarks(page, "dialog").toEqual(["bold", "italic"]);
       await page.keyboard.press("Escape");
       await page.waitForSelector("dialog", { state: "detached" });
     }
     const reader = await openDocument(peer, "styled");
     await reader.click("#reader-conflicts button:text-is('Compare')");
-    await expectMarks(reader, "dialog").toEqual(["bold", "bold", "italic", "italic"]);
+    await expectMarks(reader, "dialog").toEqual(["bold", "italic"]);
     expect(await reader.locator("dialog button").allInnerTexts()).toEqual(["Close"]);
   });
 

@@ -101,6 +101,25 @@ async function search(page, text) {
   return namesOf(page);
 }
 
+test("[CON1756] finds a number as the page shows it, by a part of that, and in another notation", async () => {
+  const values = { a: 10.00005, b: 0.00005, c: -1.5e-7, d: 1 / 3, e: 1e20, f: 1e21 };
+  await putRecords(Object.fromEntries(Object.entries(values).map(([id, gap]) => [`gaps/${id}`, { gap: [gap] }])));
+  const page = await openFolder("gaps/");
+  for (const [text, names] of [
+    ["0.00005", ["b", "a"]],
+    ["gap: 0.000050", ["b", "a"]],
+    ["5e-5", ["b", "a"]],
+    ["00005", ["a", "b"]],
+    ["-1.5e-7", ["c"]],
+    ["-0.00000015", ["c"]],
+    ["0.3333333333333333", ["d"]],
+    ["100000000000000000000", ["e"]],
+    ["1e21", ["f"]],
+    ["e-05", []],
+  ])
+    expect(await search(page, text), text).toEqual(names);
+});
+
 test("[CON780] finds words in names, keys, values and rich text, whatever their case and accents", async () => {
   const page = await openFolder("all/");
   for (const [text, names] of [

@@ -253,7 +253,7 @@ test("[CNF9] the console counts and lists conflicts, and hidden text stays text"
   }
   await expectText(page, "#conflicts h3", "pump overwritten");
   await expectText(page, "#conflicts tbody tr", `status\tfine\t${MARKUP}`);
-  expect(await page.locator("#conflicts button").allInnerTexts()).toEqual(["Compare"]);
+  expect(await page.locator("#conflicts-list button").allInnerTexts()).toEqual(["Compare"]);
   await expectText(page, '[data-view="conflicts"]', "Conflicts (1)");
   expect(await page.locator("#conflicts :is(img, b)").count()).toBe(0);
   await page.setViewportSize({ width: 360, height: 740 });
