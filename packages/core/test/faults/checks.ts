@@ -6,6 +6,7 @@ import { wrongRichText } from "./content.ts";
 import { wrongCorrections } from "./corrections.ts";
 import { erasedFiles, wrongFiles } from "./files.ts";
 import { wrongJoins } from "./joins.ts";
+import { unlistedVersions } from "./kept-versions.ts";
 import { textAt, textOfVersion, wordsIn } from "./ledger.ts";
 import { storedRefusals } from "./rules.ts";
 import { mixed } from "./same-name.ts";
@@ -27,6 +28,7 @@ export async function check(sites, ledger, names) {
     ...wrongVersions(view, ledger),
     ...(await wrongRichText(sites, ledger)),
     ...(await wrongConflicts(sites, ledger)),
+    ...(await unlistedVersions(sites)),
     ...(await wrongLists(sites, ledger)),
     ...(await storedRefusals(sites)),
     ...(await wrongFiles(sites, ledger, names)),

@@ -104,7 +104,7 @@ export class Sites {
   /** The site's links hang while `work` runs, and a noticeable time longer. `way` is `out`, `in` or `both`. */
   async hang(site, way, work) {
     const { peerId } = site.peer.status();
-    const { links } = [...this.#running].find(({ kernel }) => kernel.store.readPeerId() === peerId);
+    const { links } = this.#servicesOf(site);
     this.#hanging.hang({ sockets: links, peerId }, way);
     try {
       await work();
@@ -208,6 +208,15 @@ export class Sites {
       await Promise.all([...this.#running].map(({ features }) => features.authors.flush()));
       return isQuiet() && state() === before;
     });
+  }
+
+  storeOf(site) {
+    return this.#servicesOf(site).kernel.store;
+  }
+
+  #servicesOf({ peer }) {
+    const { peerId } = peer.status();
+    return [...this.#running].find(({ kernel }) => kernel.store.readPeerId() === peerId);
   }
 
   isScrubbing() {

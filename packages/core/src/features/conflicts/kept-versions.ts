@@ -15,6 +15,9 @@ export interface KeptVersion extends StoredVersion {
 
 export const NO_IDS: IdSet = idSetOf([]);
 
+/** The first of the client ids that no document has. Resolving one records a fact, such as {@link receiptOf}. */
+export const RECEIPTS: number = 2 ** 49;
+
 export function readKept(store: Store, name: string): KeptVersion[] {
   // Most names have no kept version, which one read of their records shows.
   if (listAll(store, keptRecord(name, "v")).length === 0) return [];
@@ -26,6 +29,17 @@ export function readKept(store: Store, name: string): KeptVersion[] {
 
 export function unseenIn({ unseen = [] }: StoredVersion): IdSet {
   return idSetOf(unseen.map(([client, from, to]) => ({ id: Y.createID(client, from), length: to - from })));
+}
+
+/** Resolving these ids says that a user has restored the version with this id. */
+export function receiptOf(id: string): IdSet {
+  return idSetOf([{ id: Y.createID(RECEIPTS + Number.parseInt(id.slice(1, 13), 16), 0), length: 1 }]);
+}
+
+/** Whether `whole` has every insertion of `part`, including those that were removed again. */
+export function hasAllEdits(whole: StoredVersion, part: StoredVersion): boolean {
+  const clocks = Y.parseUpdateMeta(whole.update).to;
+  return (part.unseen ?? []).every(([client, , to]) => (clocks.get(client) ?? 0) >= to);
 }
 
 export function docOf({ update }: StoredVersion): Y.Doc {

@@ -73,7 +73,12 @@ export function listChanges(
   let characters = 0;
   for (const conflict of open.toSorted((one, other) => Number(!one.version) - Number(!other.version))) {
     const { id, version, parts, isFormer } = conflict;
-    if (isFormer || version?.waiting !== undefined || parts.length === 0) continue;
+    if (isFormer || version?.waiting !== undefined) continue;
+    if (parts.length === 0) {
+      // Restoring it only closes it. That is refused after a move.
+      if (version !== undefined && version.late === undefined) found.set(id, []);
+      continue;
+    }
     const mayCopy = version !== undefined || preview.copiedBytes < PREVIEW_BYTES_MAX;
     let changes = version === undefined ? preview.ofField(parts[0]!) : undefined;
     if (changes === undefined && mayCopy) {

@@ -30,7 +30,7 @@ import { holderOf } from "../../companions/stored-version.ts";
 import type { StateWrite } from "../../documents/writer.ts";
 import { isOfFormer, ownIdentity } from "../lineage/index.ts";
 import { removalOf } from "../versions/index.ts";
-import { docOf, partsOf, readKept, unseenIn, visibleIn, writtenIn } from "./kept-versions.ts";
+import { docOf, hasAllEdits, partsOf, readKept, receiptOf, unseenIn, visibleIn, writtenIn } from "./kept-versions.ts";
 import type { KeptVersion } from "./kept-versions.ts";
 
 /** What the ledgers of a name say. */
@@ -97,10 +97,18 @@ export function readOpen(
   const versions = readKept(store, name).filter(({ conflict }) => conflict !== "none");
   // Peers may each keep a state of a deleted document. What several of them have is listed with the largest.
   let taken = resolved;
+  const larger: KeptVersion[] = [];
   for (const version of versions.sort((left, right) => right.bytes - left.bytes || (left.id < right.id ? -1 : 1))) {
     const doc = docOf(version);
-    const ids = difference(visibleIn(doc, unseenIn(version)), taken);
-    if (version.unseen !== undefined && ids.clients.size === 0 && hasOnlyInsertions(version)) continue;
+    const shown = visibleIn(doc, unseenIn(version));
+    const ids = difference(shown, taken);
+    const addsNothing = version.unseen !== undefined && ids.clients.size === 0 && hasOnlyInsertions(version);
+    // Edits that show nothing, such as a value that was set and cleared, are listed too. Otherwise no user would
+    // learn of their version.
+    const isOmitted =
+      addsNothing && (isResolved(version, shown, resolved) || larger.some((other) => hasAllEdits(other, version)));
+    larger.push(version);
+    if (isOmitted) continue;
     taken = union(taken, ids);
     const kind = version.conflict ?? (version.label === LATE_LABEL ? "orphaned" : "deleted");
     const parts = partsOf(doc, version, version.unseen && ids);
@@ -141,10 +149,13 @@ export function resolve(
 ): StateWrite[] {
   const all = union(resolved, ids);
   const isSettled = (set: IdSet): boolean => difference(set, all).clients.size === 0;
-  const isSettledNow = (kept: KeptVersion): boolean =>
-    intersection(unseenIn(kept), ids).clients.size > 0 && isSettled(visibleIn(docOf(kept), unseenIn(kept)));
-  const versions = readKept(store, name).filter(
-    (kept) => kept.id === version || (hasOnlyInsertions(kept) && isSettledNow(kept)),
+  const kept = readKept(store, name);
+  const chosen = kept.find(({ id }) => id === version);
+  const isAffected = (one: KeptVersion): boolean =>
+    overlaps(unseenIn(one), ids) || (chosen !== undefined && one.unseen !== undefined && hasAllEdits(chosen, one));
+  const versions = kept.filter(
+    (one) =>
+      one === chosen || (hasOnlyInsertions(one) && isAffected(one) && isSettled(visibleIn(docOf(one), unseenIn(one)))),
   );
   return [
     ...(ids.clients.size === 0 ? [] : [markResolved(store, name, ids)]),
@@ -211,6 +222,13 @@ function visibleConflicts(
   const ids = idsOf(surplus.flatMap(({ pieces }) => pieces));
   const atMs = Math.max(...surplus.map((one) => one.atMs));
   return [...open, { ...base, id: SURPLUS_ID, atMs, ids, unlisted: Math.max(...surplus.map((one) => one.unlisted!)) }];
+}
+
+/** Whether a user has restored the version, or has settled all that it shows under another one. */
+function isResolved({ id }: KeptVersion, shown: IdSet, resolved: IdSet): boolean {
+  return (
+    overlaps(receiptOf(id), resolved) || (shown.clients.size > 0 && difference(shown, resolved).clients.size === 0)
+  );
 }
 
 /** Whether `unseen` is all that the version was kept for. */
