@@ -8,7 +8,7 @@ import { expect, test } from "vitest";
 import { PREVIOUS } from "../releases.ts";
 import { readStored, releasesWith } from "./stored.ts";
 import { restoreArchive, summarizeArchive, verifyArchive } from "@yarrow/core";
-import { startPeer, temporaryFolder } from "@yarrow/core/test/peers.ts";
+import { settle, startPeer, temporaryFolder } from "@yarrow/core/test/peers.ts";
 
 function unpackArchive(bytes) {
   const folder = temporaryFolder();
@@ -49,4 +49,17 @@ test.for(["0.1.0", "0.2.0", "0.3.0", "0.4.0"])("[STO38] the archive of %s restor
   const peer = await startPeer({ data, cluster: "acme" });
   expect(peer.documents({ deleted: true })).toMatchObject([{ name: "gone", state: "deleted" }, { name: "notes" }]);
   expect(await peer.read("notes", { format: "text", root: "body" })).toMatchObject({ content: "Monday and Tuesday" });
+});
+
+/** Two sites have shared the archive. They found three conflicts in two records when their outage ended. */
+test("[STO38] [CNF1701] the conflicts in an archive of 0.4.0 keep their times", async () => {
+  const data = temporaryFolder();
+  await restoreArchive(unpackArchive(readStored("early/0.4.0", "conflicts-archive.bin")), data, { cluster: "acme" });
+  const peer = await startPeer({ data, cluster: "acme" });
+  await settle(peer);
+  expect(await peer.conflicts()).toMatchObject([
+    { kind: "overwritten", text: "failed", at: new Date("2027-01-10T01:50:09.385Z") },
+    { kind: "orphaned", text: "runs hot", at: new Date("2027-01-10T01:50:09.385Z") },
+    { kind: "deleted", text: "still in use", at: new Date("2027-01-10T01:50:09.408Z") },
+  ]);
 });

@@ -41,6 +41,8 @@ interface Atom extends Piece {
   readonly finding: Finding;
   /** From all findings that have it. */
   readonly users: string[];
+  /** That of the first of them. A later search may describe it better, as after a restore from the archive. */
+  atMs: number;
 }
 
 interface Sequence {
@@ -83,7 +85,6 @@ export function assemble(findings: readonly Finding[], resolved: IdSet): HiddenC
       const whole = entry ? [{ trees: [treeOf(entry)], clues: [] }] : group.sequences.map(runOf);
       const runs = keep(whole, isOpen).filter(({ trees }) => trees.some(hasContent));
       if (runs.length === 0) continue;
-      const sources = group.atoms.filter(isOpen).map(({ finding }) => finding);
       conflicts.push({
         id: `c${shortHashOf(`${client} ${placeId}`)}`,
         place,
@@ -93,7 +94,7 @@ export function assemble(findings: readonly Finding[], resolved: IdSet): HiddenC
         ids: idsOf(group.atoms),
         authored: idsOf(group.atoms.map((atom) => ({ ...atom, id: place.field?.source ?? atom.id }))),
         users: [...new Set(group.atoms.flatMap(({ users }) => users))],
-        atMs: sources.reduce((first, { atMs }) => Math.min(first, atMs), Number.POSITIVE_INFINITY),
+        atMs: group.atoms.filter(isOpen).reduce((first, { atMs }) => Math.min(first, atMs), Number.POSITIVE_INFINITY),
       });
     }
   }
@@ -118,8 +119,12 @@ function atomsOf(findings: readonly Finding[], resolved: readonly { clock: numbe
     for (const piece of finding.pieces) {
       const [{ content }, [client, start]] = [piece, piece.id];
       for (let clock = start; clock < start + lengthOf(content); clock = nextCut.get(clock)!) {
-        atoms.get(clock)?.users.push(...finding.users);
-        if (atoms.has(clock)) continue;
+        const known = atoms.get(clock);
+        if (known !== undefined) {
+          known.users.push(...finding.users);
+          known.atMs = Math.min(known.atMs, finding.atMs);
+          continue;
+        }
         const part =
           "text" in content
             ? { ...content, text: content.text.slice(clock - start, nextCut.get(clock)! - start) }
@@ -132,6 +137,7 @@ function atomsOf(findings: readonly Finding[], resolved: readonly { clock: numbe
           content: part,
           finding,
           users: [...finding.users],
+          atMs: finding.atMs,
         });
       }
     }
