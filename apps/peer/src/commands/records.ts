@@ -8,8 +8,10 @@ import { usageError } from "../failure.ts";
 import { exportRecords } from "../records/export-records.ts";
 import { importRecords } from "../records/import-records.ts";
 import type { ImportOptions } from "../records/import-records.ts";
+import { excerpt, showValue } from "../records/source.ts";
 import { printJson, printLine } from "../stdout.ts";
 import { note } from "../terminal/note.ts";
+import { printable } from "../terminal/paint.ts";
 import { createProgressBar } from "../terminal/progress-bar.ts";
 import { count, formatNumber } from "../terminal/quantity.ts";
 import { refuseEmptyPrefix } from "./empty-prefix.ts";
@@ -77,13 +79,13 @@ export function defineRecords(command: Command, end: (code: ExitCode) => void): 
   addHelp(
     importing,
     "The whole file is checked first, and only differences are written, so an import is safe to repeat. Dotted headers are nested fields. An empty cell removes its field. Fields and records that the file does not have are kept.",
-    "Of a CSV export, only the edited rows are imported. An edited row fails if its record has changed or gone since the export.",
-    "With --json: {records, changed, failed, skipped}. Exit code 1: the file is invalid, or a record failed.",
+    "Of a CSV export, only the edited cells are imported, and their number is printed for each column. An edited row fails if its record has changed or gone since the export.",
+    "With --json: {records, changed, failed, skipped, edits}. Exit code 1: the file is invalid, or a record failed.",
     examples(IMPORT_EXAMPLE),
   );
   addHelp(
     exporting,
-    "Prints one {name, value} per line, or with --json an array of them. In CSV, the column _name has the names, and _yarrow has checksums by which an import finds the edited rows. An apostrophe precedes text that a spreadsheet would run as a formula.",
+    "Prints one {name, value} per line, or with --json an array of them. In CSV, the column _name has the names, and _yarrow has encrypted checksums by which an import finds the edited cells. An apostrophe precedes text that a spreadsheet would run as a formula.",
     examples(EXPORT_EXAMPLE),
   );
   addHelp(command, examples(IMPORT_EXAMPLE, EXPORT_EXAMPLE, DELETE_EXAMPLE));
@@ -100,7 +102,7 @@ async function importFile(file: string, flags: ImportFlags): Promise<ExitCode> {
     },
   };
   const result = await withPeer(flags, (peer) => importRecords(file, { peer, options, bar })).finally(() => bar.end());
-  const { records, changed, failed, skipped } = result;
+  const { records, changed, failed, skipped, edits } = result;
   // In a pipeline, this may be the only sign that the previous command failed.
   if (records === 0) options.note(`${options.place} contains no records`);
   if (skipped > 0 && skipped === records) options.note("no row was edited; --all restores the exported values");
@@ -110,7 +112,11 @@ async function importFile(file: string, flags: ImportFlags): Promise<ExitCode> {
     ...(skipped === 0 ? [] : [`${formatNumber(skipped)} skipped as not edited`]),
     ...(failed === 0 ? [] : [`${formatNumber(failed)} failed`]),
   ];
-  await (flags.json ? printJson(result) : printLine(parts.join(", ")));
+  const columns = edits.map(
+    ({ column, cells, line, old, new: value }) =>
+      `${count(cells, "edited cell")} in ${excerpt(column)}: line ${line} changes ${showValue(old)} to ${showValue(value)}`,
+  );
+  await (flags.json ? printJson(result) : printLine([...columns.map(printable), parts.join(", ")].join("\n")));
   return failed === 0 ? EXIT_CODES.good : EXIT_CODES.failed;
 }
 

@@ -2,6 +2,9 @@
  * Spreadsheets respell cells that nobody has edited. A cell counts as not edited if it has a form in common with the
  * exported value. The form of a number starts with a NUL, which no cell contains, because its spelling does not matter.
  * That of text does matter: a spreadsheet turns 007 into 7, but only a user turns 7 into 007.
+ *
+ * Forms are compared by their checksums, and so also work when the record has changed since the export. While it still has
+ * the exported value, `respelling.ts` recognizes many more spellings.
  */
 import type { Reading } from "./column.ts";
 import { cellOf, normalText } from "./fields.ts";
@@ -13,12 +16,17 @@ const DIGITS = { kept: 15, ofFraction: 10, ofLarge: 6 };
 const LARGE = 1e11;
 
 const NUMERIC_TEXT = /^[-+]?\d+(?:\.\d+)?(?:e[-+]?\d+)?$/i;
+/** A locale with a decimal comma reads 1.375 as 1375. */
+const LIKE_THOUSANDS = /^-?\d+\.\d{3}$/;
 const TIME = /^(?:(.{6,20}?),?[ T])?(\d\d?):(\d\d)(?::(\d\d))?(?:\s?([AP]M))?$/i;
 const SHORT_YEAR = /^\d\d?([-/.])\w{1,3}\1\d\d$/;
 
 /** The exact form of an exported value, and then those in which a spreadsheet has lost something. Empty cells have none. */
 export function formsOfValue(value: unknown): string[] {
-  if (typeof value === "number") return [...new Set([value, ...roundingsOf(value)].map(numberForm))];
+  if (typeof value === "number") {
+    const grouped = LIKE_THOUSANDS.test(String(value)) ? [Number(String(value).replace(".", ""))] : [];
+    return [...new Set([value, ...roundingsOf(value), ...grouped].map(numberForm))];
+  }
   const text = normalText(cellOf(value)).trim();
   if (text === "") return [];
   const forms = [text];

@@ -10,7 +10,7 @@ import { formsOfCell, literalForms } from "./cell-forms.ts";
 import { parseContainer } from "./fields.ts";
 import { excerpt, invalidLine } from "./source.ts";
 import type { ReadOptions } from "./source.ts";
-import type { Stamp } from "./stamp.ts";
+import type { CellState, Stamp } from "./stamp.ts";
 import { isAddress, isGrouped, readBoolean, readDate, readNumber } from "./spellings.ts";
 
 const READERS = {
@@ -34,7 +34,6 @@ const CODE_LENGTH = 11;
 const PARTS = /^\d+(?:[.,](?:0|[1-9]\d*))?$/;
 /** Beyond this many notes about a column, the keys that it removes are no longer named. */
 const NOTES_MAX = 50;
-export const KEEPS_SHORTENED = "keeps the stored values that a spreadsheet has shortened";
 const ISO_DATE = /^\d{4}-\d\d-\d\d$/;
 
 export class Column {
@@ -181,33 +180,30 @@ export class Column {
     return value;
   }
 
-  /** Whether a cell differs from the exported one by more than its spelling. `isText`: it is still in the export's quotes. */
-  isEdited(
+  /** Compares a cell with the checksums of the exported one. `isText`: it is still in the export's quotes. */
+  stateOf(
     text: string,
     line: number,
     stamp: Stamp,
     isText: boolean,
     usual: (text: string) => readonly Reading[],
-  ): boolean {
-    if (text === "") return stamp.stateOf(this.header, []) !== "same";
+  ): CellState {
+    if (text === "") return stamp.stateOf(this.header, []);
     const literal = literalForms(text);
-    if (stamp.stateOf(this.header, literal) === "same") return false;
-    if (isText) return true;
+    if (stamp.stateOf(this.header, literal) === "same") return "same";
+    if (isText) return "edited";
     const fitting = (this.#isText ? this.#allowed : this.#readings).filter(
       (reading) => formsOfCell(text, reading).length > 0,
     );
     const likely = fitting.filter((reading) => usual(text).includes(reading));
     const meanings = (likely.length > 0 ? likely : fitting).map((reading) => formsOfCell(text, reading));
     const state = stamp.stateOf(this.header, [...literal, ...meanings.flat()]);
-    if (state === "edited") return true;
-    const example = `${excerpt(text)} on line ${line}`;
-    if (state === "shortened") this.noteOnce(KEEPS_SHORTENED, example);
-    if (new Set(meanings.map(([first]) => first)).size > 1)
+    if (state === "same" && new Set(meanings.map(([first]) => first)).size > 1)
       this.noteOnce(
         "has ambiguous cells, which count as not edited because they can mean the exported value",
-        `${example}; to decide, add --decimal or --date-order`,
+        `${excerpt(text)} on line ${line}; to decide, add --decimal or --date-order`,
       );
-    return false;
+    return state;
   }
 
   /** Names a stored key that a cell removes. Users may have added it, and the file does not show it. */

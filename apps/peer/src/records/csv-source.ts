@@ -2,7 +2,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { usageError } from "../failure.ts";
 import { count } from "../terminal/quantity.ts";
-import { Column, KEEPS_SHORTENED } from "./column.ts";
+import { CellTally } from "./cell-tally.ts";
+import { Column } from "./column.ts";
 import type { Reading } from "./column.ts";
 import { filled, findColumn } from "./csv-rows.ts";
 import type { CsvRow, Header } from "./csv-rows.ts";
@@ -23,10 +24,14 @@ import {
 } from "./fields.ts";
 import type { Fields, Path } from "./fields.ts";
 import { COLUMNS_MAX, SPELLINGS_MAX } from "./limits.ts";
-import { excerpt, invalidLine } from "./source.ts";
+import { mayBeRespelled } from "./respelling.ts";
+import { excerpt, invalidLine, showValue } from "./source.ts";
 import type { ReadOptions, Source, SourceRow, ToChange } from "./source.ts";
 import { isAbbreviated, isShortened } from "./spellings.ts";
-import { Stamp } from "./stamp.ts";
+import type { Spooled } from "./spool.ts";
+import { parseCell } from "./stamp-cell.ts";
+import type { StampCell } from "./stamp-cell.ts";
+import type { Stamp } from "./stamp.ts";
 
 /** Where the cells of a column go. */
 interface Target {
@@ -57,6 +62,9 @@ export class CsvSource implements Source {
   readonly #nameAt: number;
   readonly #stampAt: number;
   readonly #idAt: number;
+  /** The name of each column's field, with a number if an earlier column has the same header. */
+  readonly #numbered: readonly string[];
+  readonly #respelled = new CellTally();
   readonly #text: ReadonlySet<number>;
   readonly #skipped: ReadonlySet<number>;
   #hasIntegerIds = true;
@@ -72,25 +80,35 @@ export class CsvSource implements Source {
     this.#idAt = options.idColumn === undefined ? -1 : findColumn(cells, options.idColumn);
     if (cells.length > COLUMNS_MAX)
       throw invalidLine(options, line, `has more than ${count(COLUMNS_MAX, "column")}`, "Import JSON instead.");
+    this.#numbered = numberRepeats(cells);
     this.#text = this.#select("--text", options.text);
     this.#skipped = this.#select("--skip", options.skip);
     const seen = new Set<string>();
     for (const [at, cell] of cells.entries()) {
       if (cell.trim() === "" || at === this.#nameAt || at === this.#stampAt || this.#skipped.has(at)) continue;
-      const name = headerOf(pathOf(cell));
-      if (seen.has(name)) throw invalidLine(options, line, `has the column ${excerpt(name)} twice`, "Rename one.");
-      seen.add(name);
+      const plain = headerOf(pathOf(cell));
+      const name = seen.has(plain) ? this.#numbered[at]! : plain;
+      if (name !== plain)
+        options.note(`column ${at + 1} repeats ${excerpt(plain)}, so it is imported as ${excerpt(name)}`);
+      seen.add(plain);
       this.#columns.set(at, new Column(name, header.separator, options, SPELLINGS_MAX / cells.length));
     }
     this.rows = this.#read(rows);
   }
 
-  stampOf(text: string, line: number): Stamp | undefined {
+  /** Whether `records export` has written the file, so that its cells may have passed through a spreadsheet. */
+  get #isExport(): boolean {
+    return this.#nameAt !== -1 || this.#stampAt !== -1;
+  }
+
+  stampOf({ name, text, line }: Spooled): StampCell | "copied" | undefined {
     if (this.#stampAt === -1 || this.#skipped.has(this.#stampAt)) return undefined;
-    const cell = parseRow(text, line).cells[this.#stampAt]?.trim() ?? "";
+    const { cells } = parseRow(text, line);
+    const cell = cells[this.#stampAt]?.trim() ?? "";
     if (cell === "") return undefined;
-    const stamp = Stamp.parse(cell);
-    if (stamp !== undefined) return stamp;
+    if ((cells[this.#nameAt] || name) !== name) return "copied";
+    const parsed = parseCell(cell);
+    if (parsed !== undefined) return parsed;
     throw invalidLine(
       this.#options,
       line,
@@ -106,21 +124,65 @@ export class CsvSource implements Source {
       const row = parseRow(text, line);
       // A root that is an array is compared by index, so that its export changes nothing either.
       const fields = { ...stored };
-      if (stamp === undefined) return { kind: "patch", patch: this.#patchOf(row, targets, fields, usual) };
-      const edited = targets.filter((target) => this.#isEdited(row, target, fields, stamp, usual));
-      if (edited.length === 0) return { kind: "unedited" };
-      if (stored === undefined) return { kind: "outdated" };
+      const edited = targets.filter((target) =>
+        stamp === undefined
+          ? !this.#keepsStored(row, target, fields)
+          : this.#isEdited(row, target, fields, stamp, usual),
+      );
+      if (stamp !== undefined && edited.length === 0) return { kind: "unedited" };
+      if (stamp !== undefined && stored === undefined) return { kind: "outdated" };
       const patch = this.#patchOf(row, edited, fields, usual);
+      const isWritten = ({ path }: Target): boolean => valueAt(patch, path) !== undefined;
       // Edits that the record has already, as after an earlier import of this file, are nobody else's changes.
-      const applied = edited.filter(({ path }) => valueAt(patch, path) === undefined).map(({ path }) => headerOf(path));
-      return hasFields(patch) && !stamp.describes(fields, applied) ? { kind: "outdated" } : { kind: "patch", patch };
+      const applied = edited.filter((target) => !isWritten(target)).map(({ path }) => headerOf(path));
+      if (stamp !== undefined && hasFields(patch) && !stamp.describes(fields, applied)) return { kind: "outdated" };
+      if (stored === undefined || !this.#isExport) return { kind: "patch", patch };
+      // The empty cell of an object is no edit, although the patch has its fields.
+      const isEdit = ({ at, path }: Target): boolean => row.cells[at]?.trim() !== "" || valueAt(patch, path) === null;
+      const edits = edited
+        .filter((target) => isWritten(target) && isEdit(target))
+        .map(({ column, path }) => ({
+          column: column.header,
+          line,
+          old: valueAt(fields, path) ?? null,
+          new: valueAt(patch, path),
+        }));
+      return { kind: "patch", patch, edits };
     };
   }
 
-  #isEdited(row: Row, { at, column, path }: Target, stored: Fields, stamp: Stamp, usual: UsualReadings): boolean {
+  noteRespelled(): void {
+    for (const { column, cells, line, old, new: cell } of this.#respelled.columns)
+      this.#options.note(
+        `the column ${excerpt(column)} keeps ${count(cells, "stored value")} that a spreadsheet may have respelled: ` +
+          `line ${line} has ${showValue(cell)}${old === null ? "" : ` for ${showValue(old)}`}`,
+      );
+  }
+
+  #isEdited(row: Row, target: Target, stored: Fields, stamp: Stamp, usual: UsualReadings): boolean {
+    const { at, column, path } = target;
     const text = normalText(row.cells[at] ?? "").trim();
-    const becomesText = this.#text.has(at) && text !== "" && typeof (valueAt(stored, path) ?? "") !== "string";
-    return becomesText || column.isEdited(text, row.line, stamp, row.quoted.includes(at), usual);
+    const before = valueAt(stored, path);
+    if (this.#text.has(at) && text !== "" && typeof (before ?? "") !== "string") return true;
+    const state = column.stateOf(text, row.line, stamp, row.quoted.includes(at), usual);
+    if (state === "same") return false;
+    // The stamp has only checksums, so the exported value is known only while the record still has it.
+    const isAsExported = stamp.has(column.header, before);
+    if (state === "edited") return !isAsExported || !this.#keepsStored(row, target, stored);
+    this.#respelled.add({ column: column.header, line: row.line, old: isAsExported ? before : null, new: text });
+    return false;
+  }
+
+  /** Whether a spreadsheet may have made a different cell out of the stored value. Such cells are counted. */
+  #keepsStored({ line, cells, quoted }: Row, { at, column, path }: Target, stored: Fields): boolean {
+    const before = valueAt(stored, path);
+    const now = normalText(cells[at] ?? "").trim();
+    const exported = normalText(cellOf(before)).trim();
+    if (now === exported) return false;
+    const mayBeSaved = this.#isExport && !quoted.includes(at);
+    if (!isShortened(now, exported) && !(mayBeSaved && mayBeRespelled(now, exported))) return false;
+    this.#respelled.add({ column: column.header, line, old: before, new: now });
+    return true;
   }
 
   #patchOf({ line, cells, quoted }: Row, targets: readonly Target[], stored: Fields, usual: UsualReadings): Fields {
@@ -132,11 +194,6 @@ export class CsvSource implements Source {
       const isEmptied = hasFields(before) && inner.length === 0;
       const becomesText = this.#text.has(at) && now !== "" && typeof before !== "string";
       if (now === exported && !isEmptied && !becomesText) continue;
-      if (now !== exported && isShortened(now, exported)) {
-        const found = `line ${line} has ${excerpt(now)} for ${excerpt(exported)}`;
-        column.noteOnce(KEEPS_SHORTENED, found);
-        continue;
-      }
       if (isAbbreviated(now))
         column.noteOnce(
           "may have lost digits; format it as text in the spreadsheet",
@@ -236,8 +293,8 @@ export class CsvSource implements Source {
   #select(flag: string, names: readonly string[] = []): Set<number> {
     const { cells } = this.#header;
     const indexOf = (name: string): number => {
-      const at = findColumn(cells, name);
-      if (at !== -1) return at;
+      const at = [cells, this.#numbered].map((headers) => findColumn(headers, name)).find((found) => found !== -1);
+      if (at !== undefined) return at;
       // A column to the right of the last header can only be skipped.
       if (/^[1-9]\d*$/.test(name) && (flag === "--skip" || Number(name) <= cells.length)) return Number(name) - 1;
       const headers = filled(this.#header).slice(0, 20).map(excerpt).join(", ");
@@ -277,6 +334,25 @@ export class CsvSource implements Source {
       .map((target) => ({ ...target, inner: inner.get(JSON.stringify(target.path))! }))
       .sort((a, b) => a.path.length - b.path.length);
   }
+}
+
+/** Gives "Labels", "Labels 2" and so on for a repeated header. It skips the numbers that other headers have. */
+function numberRepeats(cells: readonly string[]): string[] {
+  const paths = cells.map(pathOf);
+  const taken = new Set(paths.map(headerOf));
+  const lastNumbers = new Map<string, number>();
+  return paths.map((path) => {
+    const plain = headerOf(path);
+    let header = plain;
+    let number = lastNumbers.get(plain);
+    while (number !== undefined && taken.has(header)) {
+      number += 1;
+      header = headerOf([...path.slice(0, -1), `${path.at(-1)} ${number}`]);
+    }
+    lastNumbers.set(plain, number ?? 1);
+    taken.add(header);
+    return header;
+  });
 }
 
 function parseRow(text: string, line: number): Row {

@@ -9,17 +9,17 @@ import { loadRecordChecks, RECORDS_BYTES_MAX, RECORDS_PAGE_MAX, spaceOf, YarrowE
 import type { ControlClient } from "../control.ts";
 import type { ProgressBar } from "../terminal/progress-bar.ts";
 import { count, formatBytes } from "../terminal/quantity.ts";
-import { readClusterIds } from "./cluster-ids.ts";
-import type { ClusterIdOf } from "./cluster-ids.ts";
+import { CellTally } from "./cell-tally.ts";
+import type { ColumnChanges } from "./cell-tally.ts";
 import type { Fields } from "./fields.ts";
 import { BATCH_BYTES, SAMPLE_RECORDS } from "./limits.ts";
 import { readFile } from "./read-file.ts";
+import { StampReader } from "./read-stamps.ts";
 import { Samples } from "./samples.ts";
 import { excerpt, invalidLine } from "./source.ts";
 import type { ReadOptions, Source } from "./source.ts";
 import { Spool } from "./spool.ts";
 import type { Spooled } from "./spool.ts";
-import type { Stamp } from "./stamp.ts";
 
 export interface ImportOptions extends ReadOptions {
   readonly dryRun?: true;
@@ -35,6 +35,8 @@ export interface Imported {
   failed: number;
   /** Rows of an export that were not edited. */
   skipped: number;
+  /** The cells of an export that change a stored record. */
+  edits: readonly ColumnChanges[];
 }
 
 interface Job {
@@ -47,7 +49,7 @@ export async function importRecords(file: string, job: Job): Promise<Imported> {
   using rows = new Spool();
   using patches = new Spool();
   const source = await readFile(file, rows, job.options, job.bar);
-  const result = { records: rows.size, changed: 0, failed: 0, skipped: 0 };
+  const result: Imported = { records: rows.size, changed: 0, failed: 0, skipped: 0, edits: [] };
   await compare(source, rows, patches, result, job);
   if (job.options.dryRun) return { ...result, changed: patches.size };
   try {
@@ -63,14 +65,16 @@ async function compare(source: Source, rows: Spool, patches: Spool, result: Impo
   const { peer, options, bar } = job;
   const { checkValue } = await loadRecordChecks();
   const samples = new Samples(peer, source, options);
-  const stampOf = stampReader(source, job);
+  const stampReader = options.all ? undefined : new StampReader(peer, source, options);
+  const edits = new CellTally();
   let done = 0;
   for (const batch of batchesOf(rows)) {
     const prefix = prefixOf(batch, options);
+    const stamps = await stampReader?.read(batch, prefix);
     for await (const [row, stored] of withStored(peer, prefix, batch)) {
       const { name, line, text } = row;
       const toChange = await samples.converterFor(name, prefix);
-      const stamp = await stampOf(row);
+      const stamp = stamps?.get(name);
       const change = toChange(text, line, stored, stamp);
       if (change.kind === "unedited") result.skipped += 1;
       else if (change.kind === "outdated") {
@@ -87,25 +91,13 @@ async function compare(source: Source, rows: Spool, patches: Spool, result: Impo
         if (Buffer.byteLength(`{"records":[${record}]}`) > RECORDS_BYTES_MAX)
           throw invalidLine(options, line, `is larger than ${formatBytes(RECORDS_BYTES_MAX)}`, "Split the record.");
         patches.add({ name, line, text: record });
+        for (const edit of change.edits ?? []) edits.add(edit);
       }
     }
     bar.at("checking records", (done += batch.length), rows.size);
   }
-}
-
-/** The returned function gives a row's stamp, if the row was exported from the record that it now goes to. */
-function stampReader(source: Source, { peer, options }: Job): (row: Spooled) => Promise<Stamp | undefined> {
-  let clusterIdOf: ClusterIdOf | undefined;
-  let isNoted = false;
-  return async ({ name, line, text }) => {
-    const stamp = options.all ? undefined : source.stampOf(text, line);
-    if (stamp === undefined) return undefined;
-    clusterIdOf ??= await readClusterIds(peer);
-    if (stamp.isFor(name, clusterIdOf(name))) return stamp;
-    if (!isNoted) options.note(`rows from another name or cluster are imported whole, such as line ${line}`);
-    isNoted = true;
-    return undefined;
-  };
+  source.noteRespelled?.();
+  result.edits = edits.columns;
 }
 
 async function write(patches: Spool, result: Imported, { peer, options, bar }: Job): Promise<void> {

@@ -18,6 +18,9 @@ export const COLLECTIONS_MAX = 100;
 /** Recent numbers of all columns whose spelling is remembered, to find different cells that mean the same number. */
 export const SPELLINGS_MAX = 200_000;
 
+/** The stamps of an export are padded to one length, up to this many bytes. Higher: one wide record inflates all rows. */
+export const STAMP_PADDED_BYTES_MAX = 1_024;
+
 /** A request is sent once its records reach this size, in bytes. */
 export const BATCH_BYTES = 1024 * 1024;
 

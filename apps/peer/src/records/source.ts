@@ -1,7 +1,10 @@
 /** What the importer needs from a file format, and the errors that concern a file. */
 import { YarrowError } from "@yarrow/core/command";
+import type { CellChange } from "./cell-tally.ts";
 import type { Fields } from "./fields.ts";
 import { EXCERPT_CHARACTERS } from "./limits.ts";
+import type { Spooled } from "./spool.ts";
+import type { StampCell } from "./stamp-cell.ts";
 import type { Stamp } from "./stamp.ts";
 
 export interface ReadOptions {
@@ -32,8 +35,8 @@ export interface SourceRow {
 
 /** What a row does to its record. */
 type Change =
-  /** A merge patch without the fields that stay the same. */
-  | { readonly kind: "patch"; readonly patch: Fields }
+  /** A merge patch without the fields that stay the same. `edits` are its cells, if the row is from an export. */
+  | { readonly kind: "patch"; readonly patch: Fields; readonly edits?: readonly CellChange[] }
   /** The row is as it was exported. */
   | { readonly kind: "unedited" }
   /** The row was edited, but its record has changed or gone since the export. */
@@ -48,8 +51,13 @@ export interface Source {
   readonly needsSample: boolean;
   /** Call this after the last row, because a column's type depends on all of them. `sample` are stored records. */
   converter(sample: readonly Fields[]): ToChange;
-  /** The stamp that an export gave a row. Errors: YARROW_CONTENT_INVALID if it is damaged. */
-  stampOf(text: string, line: number): Stamp | undefined;
+  /**
+   * The cell with the stamp that an export gave a row, or `copied` if `--into` has given the row another name.
+   * Errors: YARROW_CONTENT_INVALID if the cell is damaged.
+   */
+  stampOf(row: Spooled): StampCell | "copied" | undefined;
+  /** Call this after the last comparison. It reports the cells that have kept their stored values. */
+  noteRespelled?(): void;
 }
 
 export function invalidFile(message: string, hint: string): YarrowError {
@@ -63,6 +71,14 @@ export function invalidLine({ place }: ReadOptions, line: number, problem: strin
 
 export function excerpt(text: string): string {
   return JSON.stringify(text.length > EXCERPT_CHARACTERS ? `${text.slice(0, EXCERPT_CHARACTERS)}…` : text);
+}
+
+/** A field's value in a message. */
+export function showValue(value: unknown): string {
+  if (value === null) return "empty";
+  if (typeof value === "string") return excerpt(value);
+  const json = JSON.stringify(value);
+  return json.length > EXCERPT_CHARACTERS ? `${json.slice(0, EXCERPT_CHARACTERS)}…` : json;
 }
 
 export function countLineEnds(text: string): number {

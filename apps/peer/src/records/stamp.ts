@@ -1,10 +1,10 @@
 /**
- * The cell in which a CSV export describes its row, so that an import can tell which cells the user has edited, and
+ * The checksums with which a CSV export describes a row, so that an import can tell which cells the user has edited, and
  * whether the record has changed meanwhile. Each field has checksums of its own, because users remove and move columns.
  *
- * The cell is "y1" and then Base64 for URLs. The letter keeps spreadsheets from reading it as a number or a formula.
- * Its bytes are CRC-32s: of the rest, of the cluster's id (0 if unknown), and of the record's name. For each form of
- * each filled cell, three bytes for its header and four for the form follow. The exact form comes first.
+ * For each form of each filled cell, a stamp has three bytes of its header's CRC-32, and the form's CRC-32. The exact
+ * form comes first. Entries of zeros are padding. Short values can be guessed from these bytes, so `stamp-cell.ts`
+ * encrypts them.
  */
 import { isDeepStrictEqual } from "node:util";
 import { crc32 } from "node:zlib";
@@ -18,57 +18,28 @@ export type CellState = "same" | "shortened" | "edited";
 /** The checksums of the forms of each filled cell, by the checksum of its header. */
 type Checksums = Map<number, number[]>;
 
-const PREFIX = "y1";
-const [CLUSTER_AT, NAME_AT, CELLS_AT] = [4, 8, 12];
 const HEADER_BYTES = 3;
 const ENTRY_BYTES = HEADER_BYTES + 4;
-const UNKNOWN_CLUSTER = 0;
 
 export class Stamp {
-  readonly #cluster: number;
-  readonly #name: number;
-  readonly #cells: Checksums;
+  readonly #cells: Checksums = new Map();
 
-  private constructor(cluster: number, name: number, cells: Checksums) {
-    this.#cluster = cluster;
-    this.#name = name;
-    this.#cells = cells;
-  }
-
-  static of(name: string, value: Fields, clusterId: string | undefined): Stamp {
-    return new Stamp(clusterId === undefined ? UNKNOWN_CLUSTER : crc32(clusterId), crc32(name), checksumsOf(value));
-  }
-
-  /** Returns undefined if the text is not an intact stamp. */
-  static parse(text: string): Stamp | undefined {
-    const bytes = Buffer.from(text.slice(PREFIX.length), "base64url");
-    const isWhole = text.startsWith(PREFIX) && bytes.length >= CELLS_AT;
-    if (!isWhole || (bytes.length - CELLS_AT) % ENTRY_BYTES !== 0) return undefined;
-    if (bytes.readUInt32BE(0) !== crc32(bytes.subarray(CLUSTER_AT))) return undefined;
-    const cells: Checksums = new Map();
-    for (let at = CELLS_AT; at < bytes.length; at += ENTRY_BYTES)
-      add(cells, bytes.readUIntBE(at, HEADER_BYTES), bytes.readUInt32BE(at + HEADER_BYTES));
-    return new Stamp(bytes.readUInt32BE(CLUSTER_AT), bytes.readUInt32BE(NAME_AT), cells);
-  }
-
-  toString(): string {
-    const entries = [...this.#cells].flatMap(([header, forms]) => forms.map((form) => ({ header, form })));
-    const bytes = Buffer.alloc(CELLS_AT + entries.length * ENTRY_BYTES);
-    bytes.writeUInt32BE(this.#cluster, CLUSTER_AT);
-    bytes.writeUInt32BE(this.#name, NAME_AT);
-    for (const [index, { header, form }] of entries.entries()) {
-      const at = CELLS_AT + index * ENTRY_BYTES;
-      bytes.writeUIntBE(header, at, HEADER_BYTES);
-      bytes.writeUInt32BE(form, at + HEADER_BYTES);
+  constructor(bytes: Buffer) {
+    for (let at = 0; at + ENTRY_BYTES <= bytes.length; at += ENTRY_BYTES) {
+      const header = bytes.readUIntBE(at, HEADER_BYTES);
+      const form = bytes.readUInt32BE(at + HEADER_BYTES);
+      if (header !== 0 || form !== 0) this.#cells.getOrInsert(header, []).push(form);
     }
-    bytes.writeUInt32BE(crc32(bytes.subarray(CLUSTER_AT)), 0);
-    return PREFIX + bytes.toString("base64url");
   }
 
-  /** False for a row that was copied to another name or cluster. A cluster that is unknown counts as the same. */
-  isFor(name: string, clusterId: string | undefined): boolean {
-    const isUnknown = clusterId === undefined || this.#cluster === UNKNOWN_CLUSTER;
-    return this.#name === crc32(name) && (isUnknown || this.#cluster === crc32(clusterId));
+  static encode(value: Fields): Buffer {
+    const entries = [...checksumsOf(value)].flatMap(([header, forms]) => forms.map((form) => ({ header, form })));
+    const bytes = Buffer.alloc(entries.length * ENTRY_BYTES);
+    for (const [index, { header, form }] of entries.entries()) {
+      bytes.writeUIntBE(header, index * ENTRY_BYTES, HEADER_BYTES);
+      bytes.writeUInt32BE(form, index * ENTRY_BYTES + HEADER_BYTES);
+    }
+    return bytes;
   }
 
   /** `forms` are those of the cell in the file. An empty cell has none. */
@@ -80,15 +51,18 @@ export class Stamp {
     return shortened.some((form) => found.includes(form)) ? "shortened" : "edited";
   }
 
+  /** Whether the cell under this header was exported with this value. */
+  has(header: string, value: unknown): boolean {
+    return this.stateOf(header, formsOfValue(value).slice(0, 1)) === "same";
+  }
+
   /** Whether a record still has the exported values, and no others, in all fields but those with these headers. */
   describes(value: Fields, except: readonly string[]): boolean {
-    const exported = new Map(this.#cells);
-    const current = checksumsOf(value);
-    for (const key of except.map(keyOf)) {
-      exported.delete(key);
-      current.delete(key);
-    }
-    return isDeepStrictEqual(exported, current);
+    const ignored = new Set(except.map(keyOf));
+    // The other forms of a value differ between releases.
+    const exactOf = (cells: Checksums): Map<number, number | undefined> =>
+      new Map([...cells].filter(([key]) => !ignored.has(key)).map(([key, [exact]]) => [key, exact]));
+    return isDeepStrictEqual(exactOf(this.#cells), exactOf(checksumsOf(value)));
   }
 }
 
@@ -96,13 +70,9 @@ function checksumsOf(value: Fields): Checksums {
   const cells: Checksums = new Map();
   for (const [path, leaf] of leavesOf(value)) {
     const key = keyOf(headerOf(path));
-    for (const form of formsOfValue(leaf)) add(cells, key, crc32(form));
+    for (const form of formsOfValue(leaf)) cells.getOrInsert(key, []).push(crc32(form));
   }
   return cells;
-}
-
-function add(cells: Checksums, key: number, form: number): void {
-  cells.getOrInsert(key, []).push(form);
 }
 
 function keyOf(header: string): number {

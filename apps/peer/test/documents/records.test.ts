@@ -49,6 +49,20 @@ const VALUES = [
 ];
 
 describe("import", () => {
+  test("[CSV1703] repeated headers are numbered, and options know those names", async () => {
+    const file = "sku,tag,tag,tag 2,tag,a.b,a.b,sku\nx,red,1.10,own,blue,1,2,y\n";
+    const all = table();
+    const { code, stderr } = await all.load(file, "--text", "tag 3");
+    expect(code).toBe(0);
+    expect(stderr).toContain('column 3 repeats "tag", so it is imported as "tag 3"');
+    expect(await all.values()).toEqual([
+      { sku: "x", tag: "red", "tag 2": "own", "tag 3": "1.10", "tag 4": "blue", a: { b: 1, "b 2": 2 }, "sku 2": "y" },
+    ]);
+    const some = table();
+    await some.load("sku,tag,tag,tag\nx,red,green,blue\n", "--skip", "2", "--skip", "tag 3");
+    expect(await some.values()).toEqual([{ sku: "x", tag: "green" }]);
+  });
+
   test.each([
     ["a clean file", CLEAN],
     ["semicolons and decimal commas", GERMAN],
@@ -242,7 +256,6 @@ describe("import", () => {
     ["sku,v\na,1\nTotal,1\nAs of 2026,", /line 3 .* is a row of totals/],
     ["sku,v\na,1\n4.00638E+12,1", /line 3 .* lost digits/],
     [`sku,v\na,1\n${"b".repeat(256)},1`, /line 3 .* invalid id/],
-    ["sku,v,v\na,1,2", /line 1 .* "v" twice/],
     ["sku,v.w,v\na,1,\nb,1,2", /line 3 .* fills both/],
     ["sku,__proto__.x\na,\nb,1", /line 3 .*__proto__/],
     ["id;v\na;1", /no column "sku"[^]*"id", "v"/],
@@ -303,7 +316,13 @@ describe("import", () => {
     const second = await serve(bench, "interrupted", {});
     const stored = (await second.json("records", "export")).length;
     expect(await second.json(...words, "--dry-run")).toMatchObject({ changed: 1_200 - stored });
-    expect(await second.json(...words)).toEqual({ records: 1_200, changed: 1_200 - stored, failed: 0, skipped: 0 });
+    expect(await second.json(...words)).toEqual({
+      records: 1_200,
+      changed: 1_200 - stored,
+      failed: 0,
+      skipped: 0,
+      edits: [],
+    });
     const records = await second.json("records", "export");
     expect(records.filter(({ name, value }) => name === `items/r${value.v}`)).toHaveLength(1_200);
   });
@@ -394,6 +413,6 @@ describe("export", () => {
     }
     const skipped = flags.includes("--csv") ? values.length : 0;
     const { stdout } = await say(["records", "import", file, "--data", data, "--json"]);
-    expect(JSON.parse(stdout)).toEqual({ records: values.length, changed: 0, failed: 0, skipped });
+    expect(JSON.parse(stdout)).toEqual({ records: values.length, changed: 0, failed: 0, skipped, edits: [] });
   });
 });

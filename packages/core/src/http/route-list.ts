@@ -11,6 +11,7 @@ import { documentRoutes } from "./routes/documents.ts";
 import { memberRoutes } from "./routes/members.ts";
 import { collectionRoutes } from "./routes/collections.ts";
 import { conflictRoutes } from "./routes/conflicts.ts";
+import { exportKeyRoutes } from "./routes/export-keys.ts";
 import { fileRoutes } from "./routes/files.ts";
 import { uploadRoutes } from "./routes/uploads.ts";
 import { authorRoutes } from "./routes/authors.ts";
@@ -45,6 +46,7 @@ export const ROUTES = {
   ...listingRoutes,
   ...collectionRoutes,
   ...recordRoutes,
+  ...exportKeyRoutes,
   ...searchRoutes,
   ...documentRoutes,
   ...copyRoutes,

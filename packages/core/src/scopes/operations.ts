@@ -159,6 +159,7 @@ export const OTHER_OPERATIONS = {
   /** Merges an update, or appends a line. */
   edit: { scope: "name", writes: true, edits: true, routes: ["POST /documents/{name}"] },
   collection: { scope: "prefix", routes: ["POST /changes", "POST /documents"] },
+  exportKeys: { scope: "prefix", routes: ["POST /records/keys"] },
   resumeUpload: {
     scope: "name",
     skipsLoad: true,

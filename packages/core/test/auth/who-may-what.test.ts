@@ -162,6 +162,7 @@ const REQUESTS = {
       await ask("GET", "/documents"),
       await ask("GET", "/records"),
       await ask("POST", "/records/find", {}),
+      await ask("POST", "/records/keys", { names: [] }),
       await ask("POST", "/changes", { where: {} }),
       await ask("POST", "/documents", { writes: [] }),
       await ask("POST", "/query", { sql: "select 1", timeoutMs: 60_000 }),

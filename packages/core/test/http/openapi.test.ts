@@ -38,6 +38,7 @@ const BODIES: Readonly<Record<string, object | string>> = {
   "POST /documents": { writes: [{ name: "record", incarnation: 0, base: "AAA=", update: "AAA=" }] },
   "POST /records": { records: [{ name: "bulk", value: { n: 1 } }] },
   "POST /records/find": { where: { n: { $gte: 1 } }, sort: "-n", timeoutMs: 60_000 },
+  "POST /records/keys": { names: ["bulk"] },
   "POST /revoke": { user: "ann" },
   "POST /import/{name}": { incarnation: 2 },
   "PUT /import/{name}": "# Page",

@@ -14,7 +14,7 @@ const EXEMPT = {
   "read a collection": ["POST /changes"],
   "write only reserved names":
     `saveVersion removeVersion addFile removeFile resumeUpload dismissConflict dismissConflicts
-    revoke`.split(/\s+/),
+    revoke exportKeys`.split(/\s+/),
   "must always be possible": ["erase"],
   "write only what the application itself has stored": ["flush", "reset"],
   "operate the peer": `release verify compact setRole pauseLinks waitUntilFresh rebuildProjection quarantined backup

@@ -153,6 +153,7 @@ const INPUTS = {
   "POST /changes": { body: { where: {} } },
   "POST /documents": { body: { writes: [] } },
   "POST /records/find": { body: {} },
+  "POST /records/keys": { body: { names: [] } },
   "POST /records": { body: { records: [] } },
   "GET /search": { query: "q=secret" },
   "POST /documents/{name}": { body: Uint8Array.of(0, 0), type: "application/octet-stream" },
