@@ -245,7 +245,7 @@ export class CsvSource implements Source {
       }
       this.#hasIntegerIds &&= /^(?:0|[1-9]\d*)?$/.test(id ?? "");
       for (const [at, column] of this.#columns) if (!this.#text.has(at)) column.observe(cells[at] ?? "", line);
-      if (name === undefined && TOTALS.test(id ?? "")) {
+      if (!cells[this.#stampAt] && TOTALS.test(name ?? id ?? "")) {
         this.#options.note(`line ${line} looks like a row of totals`);
         totalsLine = line;
       } else if (filled(row).length > 1 || this.#columns.size === 1) totalsLine = undefined;

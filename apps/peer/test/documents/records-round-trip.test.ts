@@ -273,6 +273,12 @@ test("[CSV8] a token that may not read the status still imports only edited rows
   expect(await values()).toMatchObject([{ stock: 4 }, { stock: 3 }, { stock: 10 }]);
 });
 
+test("[CSV3] a row of totals below an export stops the import", async () => {
+  const { rows, load } = await start(LAMPS);
+  const file = [...rows, { _name: "Total", title: "", stock: "30", _yarrow: "" }];
+  expect(await load(file)).toMatchObject({ code: 1, stderr: expect.stringMatching(/line 5 .* is a row of totals/) });
+});
+
 test("[CSV8] a changed checksum stops the import", async () => {
   const { rows, load, values } = await start(LAMPS);
   rows[0].stock = "5";
