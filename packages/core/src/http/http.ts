@@ -3,6 +3,7 @@ import { once } from "node:events";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import type { HttpRequest } from "./guard.ts";
+import { pusherOf } from "./push.ts";
 import type { Reply } from "./reply.ts";
 import { progressCounter } from "./request-timeout.ts";
 import { endResponse, targetOf } from "../base/network/http-messages.ts";
@@ -71,20 +72,6 @@ function requestOf(message: IncomingMessage, response: ServerResponse, { path, s
     wasRead: () => message.readableDidRead || message.readableEncoding !== null,
     push: pusherOf(response),
     source: message,
-  };
-}
-
-/** Not every runtime's response has `writableNeedDrain`. */
-function pusherOf(response: ServerResponse): NonNullable<HttpRequest["push"]> {
-  let isFull = false;
-  return (bytes) => {
-    if (isFull) return false;
-    // Node would otherwise write after this turn, and the queue of devices could not measure that work.
-    response.cork?.();
-    isFull = !response.write(bytes);
-    if (isFull) response.once("drain", () => (isFull = false));
-    response.uncork?.();
-    return true;
   };
 }
 

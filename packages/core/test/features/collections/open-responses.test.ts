@@ -176,28 +176,35 @@ describe("one poll", () => {
   });
 });
 
-it("[DEV1602] a device that does not read gets fewer and larger answers, and little is buffered for it", async () => {
-  const responses = [];
-  const note = ({ response }) => responses.push(response);
-  subscribe("http.server.request.start", note);
-  onTestFinished(() => void unsubscribe("http.server.request.start", note));
-  const { peer, openMany, deliver } = await startSite();
-  const [fast, slow] = await openMany(["ann", "bob"]);
-  const response = responses.at(-1);
-  // As if the buffers of the network were full.
-  response.socket.cork();
-  const rounds = 10;
-  for (let round = 0; round < rounds; round++) {
-    const names = numbered("a/", 50).map(({ name }) => name);
-    await peer.writeRecords(names.map((name) => ({ name, value: { text: String(round).repeat(500) } })));
-    await deliver(`a/round-${round}`, [fast]);
-  }
-  expect(response.writableLength).toBeLessThan(response.writableHighWaterMark + 2 * SHARED_ANSWER_BYTES_MAX);
-  response.socket.uncork();
-  await deliver("a/last", [fast, slow]);
-  expect(new Set(namesOf(slow.answers))).toEqual(new Set(namesOf(fast.answers)));
-  expect(namesOf(slow.answers).length).toBeLessThan(namesOf(fast.answers).length / 2);
-});
+it.for(["a plain response", "one that middleware has wrapped"])(
+  "[DEV1602] a device that does not read gets fewer and larger answers, and little is buffered for %s",
+  async (kind) => {
+    const responses = [];
+    const note = ({ response }) => {
+      if (kind.includes("middleware")) response.write = response.write.bind(response);
+      responses.push(response);
+    };
+    subscribe("http.server.request.start", note);
+    onTestFinished(() => void unsubscribe("http.server.request.start", note));
+    const { peer, openMany, deliver } = await startSite();
+    const [fast, slow] = await openMany(["ann", "bob"]);
+    const response = responses.at(-1);
+    // As if the buffers of the network were full.
+    response.socket.cork();
+    response.write(`${JSON.stringify({ records: [] })}\n`);
+    const rounds = 10;
+    for (let round = 0; round < rounds; round++) {
+      const names = numbered("a/", 50).map(({ name }) => name);
+      await peer.writeRecords(names.map((name) => ({ name, value: { text: String(round).repeat(500) } })));
+      await deliver(`a/round-${round}`, [fast]);
+    }
+    expect(response.writableLength).toBeLessThan(response.writableHighWaterMark + 2 * SHARED_ANSWER_BYTES_MAX);
+    response.socket.uncork();
+    await deliver("a/last", [fast, slow]);
+    expect(new Set(namesOf(slow.answers))).toEqual(new Set(namesOf(fast.answers)));
+    expect(namesOf(slow.answers).length).toBeLessThan(namesOf(fast.answers).length / 2);
+  },
+);
 
 describe("the end of a right", () => {
   it("[DEV1603] by a revocation lets no later write through, also while the hook takes its time", async () => {
