@@ -48,7 +48,15 @@ export class Device {
   /** Connects to a site until `isDone`. */
   async visit(site, isDone) {
     this.#route(Number(new URL(site.host.url).port));
-    await waitUntil(`the device has synced with ${site.label}`, isDone).finally(() => this.#route(undefined));
+    try {
+      await waitUntil(`the device has synced with ${site.label}`, isDone);
+    } catch (error) {
+      const { records, error: refusal, ...state } = this.records.state;
+      const shown = JSON.stringify({ ...state, refusal: refusal?.message, records });
+      throw new Error(`${error.message}; its state is ${shown}`, { cause: error });
+    } finally {
+      this.#route(undefined);
+    }
   }
 
   /** Resets the next poll, which would otherwise wait for its timeout. */

@@ -4,7 +4,7 @@ const PATCH = { format: "merge-patch", root: "data", shared: true };
 
 const hasRule = (site) => site.label !== "C";
 const refuseForbidden = ({ after }) => (JSON.stringify(after ?? {}).includes(FORBIDDEN) ? "not that field" : undefined);
-export const rulesOf = (site, prefix) => (hasRule(site) ? { [`${prefix}ruled/`]: refuseForbidden } : undefined);
+export const rulesOf = (site, prefix) => (hasRule(site) ? { [`${prefix}ruled/`]: refuseForbidden } : "none");
 
 const WAYS = [
   (peer, name, field, principal) => peer.write(name, { photos: { [field]: { taken: true } } }, { ...PATCH, principal }),
