@@ -19,7 +19,7 @@ export type {
   StatelessBroadcast,
 } from "./session-event.ts";
 export type { SessionClose, SessionEffect, SessionSaved, SessionSend } from "./session-effect.ts";
-export { statelessFrame } from "./server-frame.ts";
+export { isSyncStep2Frame, statelessFrame } from "./server-frame.ts";
 export { StepPacer } from "./step-pacer.ts";
 export { holdUntilSynced } from "./sync-hold.ts";
 export type { AwarenessStep } from "./sync-hold.ts";

@@ -12,7 +12,7 @@ import {
   MESSAGE_SYNC,
 } from "./client-message.ts";
 import { MESSAGE_INCARNATION } from "./named-incarnation.ts";
-import { buildBinaryFrame } from "./websocket-frame.ts";
+import { buildBinaryFrame, payloadOf } from "./websocket-frame.ts";
 
 export const MESSAGE_STATELESS = 5;
 
@@ -24,6 +24,11 @@ export function syncStep1Frame(stateVector: Uint8Array): Uint8Array {
 /** Answers a client's SyncStep1. */
 export function syncStep2Frame(update: Uint8Array): Uint8Array {
   return syncFrame(messageYjsSyncStep2, update);
+}
+
+export function isSyncStep2Frame(frame: Uint8Array): boolean {
+  const [type, step] = payloadOf(frame);
+  return type === MESSAGE_SYNC && step === messageYjsSyncStep2;
 }
 
 /** Yarrow's client also gets the document's position in the log, and returns it with its edits. */

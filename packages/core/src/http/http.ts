@@ -9,6 +9,7 @@ import { progressCounter } from "./request-timeout.ts";
 import { endResponse, targetOf } from "../base/network/http-messages.ts";
 import type { Target } from "../base/network/http-messages.ts";
 import { LINGER_IDLE_MS } from "../base/limits.ts";
+import { DOWNLOAD_SMALL_BYTES, DOWNLOAD_STALL_MS } from "../base/memory/download-budget.ts";
 
 /** The default reason of an abort. All requests share it, because a new one would capture a stack trace. */
 const ENDED: unknown = AbortSignal.abort().reason;
@@ -49,6 +50,7 @@ async function send(response: ServerResponse, { status, headers, body }: Reply, 
     // Content-Length lets HEAD report the size, and spares old clients chunked encoding.
     const length = status === 204 || status === 304 ? {} : { "content-length": Buffer.byteLength(body) };
     response.writeHead(status, { ...headers, ...length });
+    if (body.length > DOWNLOAD_SMALL_BYTES) response.setTimeout?.(DOWNLOAD_STALL_MS, () => response.destroy());
     return endResponse(response, body);
   }
   response.writeHead(status, headers);

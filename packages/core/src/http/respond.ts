@@ -26,6 +26,7 @@ import {
 import type { ErrorBody } from "./error-reply.ts";
 import { RequestAccess } from "./guard.ts";
 import type { Guard, HttpRequest } from "./guard.ts";
+import { withinBudget } from "./large-replies.ts";
 import { API_MARK } from "./peer-release.ts";
 import { Reply } from "./reply.ts";
 import { includes } from "./rights.ts";
@@ -74,6 +75,8 @@ interface Exchange {
   readonly guard: Guard;
   readonly api: Api;
   readonly access: RequestAccess;
+  /** Aborts when the response has been sent or the client has disconnected. */
+  readonly done: AbortSignal;
   readonly progress: LatestProgress;
   /** Resolves when the reply is ready. */
   readonly handled: Promise<Reply>;
@@ -104,7 +107,7 @@ export async function respond(request: HttpRequest, guard: Guard, api: Api, done
   const target = isTus ? tusTarget(request, path) : { method: request.method, path };
   const progress = new LatestProgress();
   const meant = target.method === request.method ? request : { ...request, method: target.method };
-  const exchange = { request: meant, guard, api, access, progress, handled, headers: {} };
+  const exchange = { request: meant, guard, api, access, done, progress, handled, headers: {} };
   const reply = await dispatch(exchange, target.path, space).catch((error: unknown) =>
     errorReply(error, describe(exchange, error)),
   );
@@ -129,9 +132,10 @@ async function dispatch(exchange: Exchange, path: string, space: string | undefi
   search.delete("space");
   const prepared = await prepare(exchange, route, name, spaces);
   if (prepared instanceof Reply) return prepared;
-  const reply = run(exchange, route, prepared);
-  if (!isWrite(route, exchange.request)) return reply;
-  return reply.catch((error: unknown) => {
+  const answer = (): Promise<Reply> => run(exchange, route, prepared);
+  if (!isWrite(route, exchange.request))
+    return exchange.guard.isPublic ? withinBudget(answer, prepared.context.caller.user ?? "", exchange.done) : answer();
+  return answer().catch((error: unknown) => {
     const isRefusal = error instanceof HttpError && (error.status === 401 || error === exchange.access.signal.reason);
     throw isRefusal ? duringWrite(error) : error;
   });

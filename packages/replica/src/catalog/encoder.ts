@@ -27,16 +27,31 @@ import { MISSING_ROWS, lacksRows, readUpdates } from "./stored-updates.ts";
 /** Called with the update, or with undefined when the content cannot be encoded. */
 export type Encoded = (update: Uint8Array | undefined) => void;
 
-interface CachedAnswer {
+/** The memory that an answer will take. Before it is encoded, this is the size of the rows that it is made from. */
+export interface AnswerSize {
+  readonly bytes: number;
+  /** The same object for all readers that get the same update. */
+  readonly identity: object;
+}
+
+/** A reader gets one call of `done` or `askAgain`, unless `admits` returns false. */
+interface Reader {
+  readonly done: Encoded;
+  /** It had to wait its turn. */
+  readonly askAgain: () => void;
+  readonly admits: (answer: AnswerSize) => boolean;
+}
+
+interface CachedAnswer extends AnswerSize {
   /** Undefined if the cache only remembers that one reader has asked; see {@link KEPT_WHEN_REPEATED_BYTES}. */
   readonly update: Uint8Array | undefined;
-  readonly bytes: number;
   usedAt: number;
 }
 
 /** An answer that is being encoded. */
 interface RunningAnswer {
   readonly version: string;
+  readonly size: AnswerSize;
   readonly waiters: Encoded[];
   /** Readers that need a newer version. They ask again when this answer is done, and then share the next one. */
   readonly latecomers: (() => void)[];
@@ -79,38 +94,45 @@ export class Encoder {
 
   /**
    * Encodes what a session or handle with this state vector is missing, with the whole delete set. Deleted content is
-   * left out unless `keepDeleted` is set. Calls either `done` or, if the reader had to wait its turn, `askAgain`.
+   * left out unless `keepDeleted` is set.
    */
-  answer(entry: Entry, stateVector: Uint8Array, now: number, done: Encoded, askAgain: () => void): void {
+  answer(entry: Entry, stateVector: Uint8Array, now: number, { done, askAgain, admits }: Reader): void {
     // Most returning clients lack no struct, which the lattice shows without reading a row. They all get one answer.
     const { lattice } = entry;
     const hasAll = lattice.isKnownStateVector(stateVector) || covers(sharedClocks(stateVector), lattice.stateVector);
     if (!hasAll && stateVector.length > CACHED_STATE_VECTOR_BYTES_MAX) {
-      return this.#encodeForReader(entry, stateVector, done);
+      if (admits(this.#estimate(entry, stateVector))) this.#encodeForReader(entry, stateVector, done);
+      return;
     }
     const question = `${hasAll ? "all" : toHex(stateVector)} ${entry.name}`;
     const version = `${entry.version} ${question}`;
     const cached = this.#answers.get(version);
     if (cached?.update !== undefined) {
       cached.usedAt = now;
-      return done(cached.update);
+      if (hasAll || admits({ bytes: cached.bytes, identity: cached.identity })) done(cached.update);
+      return;
     }
     if (hasAll) {
       const update = updateOfDeletes(entry.lattice.encodeDeleteSet());
-      this.#keep(version, update, now);
+      this.#keep(version, update, {}, now);
       return done(update);
     }
     const earlier = this.#running.get(question);
-    if (earlier?.version === version) return void earlier.waiters.push(done);
+    if (earlier?.version === version) {
+      if (admits(earlier.size)) earlier.waiters.push(done);
+      return;
+    }
     if (earlier !== undefined) return void earlier.latecomers.push(askAgain);
-    const running: RunningAnswer = { version, waiters: [done], latecomers: [] };
+    const size = this.#estimate(entry, stateVector);
+    if (!admits(size)) return;
+    const running: RunningAnswer = { version, size, waiters: [done], latecomers: [] };
     let isDone = false;
     let isInline = true;
     this.#encodeForReader(entry, stateVector, (update) => {
       isDone = true;
       this.#running.delete(question);
       const isDeferred = isInline && cached === undefined && isKeptWhenRepeated(update);
-      if (update !== undefined) this.#keep(version, isDeferred ? undefined : update, now);
+      if (update !== undefined) this.#keep(version, isDeferred ? undefined : update, size.identity, now);
       for (const waiter of running.waiters) waiter(update);
       for (const latecomer of running.latecomers) latecomer();
     });
@@ -124,6 +146,13 @@ export class Encoder {
    */
   difference(entry: Entry, stateVector: Uint8Array, deleteSet: Uint8Array, done: Encoded): void {
     this.#encode(entry, { kind: "encode", stateVector, deleteSet, stripDeleted: false }, done);
+  }
+
+  #estimate({ row, incarnation, alive }: Entry, stateVector: Uint8Array): AnswerSize {
+    if (row === undefined || !alive) return { bytes: 0, identity: {} };
+    const hasHead =
+      row.headBytes === 0 || this.#knownHead(row.id, incarnation, sharedClocks(stateVector)) !== undefined;
+    return { bytes: row.tailBytes + (hasHead ? 0 : row.headBytes), identity: {} };
   }
 
   #encodeForReader(entry: Entry, stateVector: Uint8Array, done: Encoded): void {
@@ -223,12 +252,12 @@ export class Encoder {
     return lattice.deletes.size === 0 || (only.length === row?.headBytes && this.#store.readKeepDeleted() === "never");
   }
 
-  #keep(version: string, update: Uint8Array | undefined, now: number): void {
+  #keep(version: string, update: Uint8Array | undefined, identity: object, now: number): void {
     const bytes = (update ?? version).length;
     if (bytes > this.#config.answerCacheBytesMax) return;
     this.#answerBytes += bytes - (this.#answers.get(version)?.bytes ?? 0);
     this.#answers.delete(version);
-    this.#answers.set(version, { update, bytes, usedAt: now });
+    this.#answers.set(version, { update, bytes, identity, usedAt: now });
     this.wake(now);
   }
 }
