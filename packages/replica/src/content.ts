@@ -26,6 +26,7 @@ export { MERGED_LIMITS, TYPE_DEPTH_MAX } from "./document/encoding/update-limits
 export { Outline } from "./document/updates/outline.ts";
 export { PlainFields, readFieldEdit, summarizeFields } from "./document/edits/plain-fields.ts";
 export type { FieldSummary } from "./document/edits/plain-fields.ts";
+export { narrowToKeys } from "./document/updates/narrow-to-keys.ts";
 export { skipTombstones } from "./document/updates/skip-tombstones.ts";
 export { sharedClocks } from "./document/encoding/shared-decoding.ts";
 export { LARGE_WORK_BYTES } from "./work/work-queue.ts";

@@ -1,4 +1,5 @@
 /** Reads a removed object from a document's history, so that an edit inside it can bring it back whole. */
+import { narrowToKeys } from "@yarrow/replica/content";
 import * as Y from "yjs";
 import { joinsWord, partsOf } from "../../merge/late-words.ts";
 import type { Role } from "../../merge/late-words.ts";
@@ -13,11 +14,32 @@ import type { Row } from "./arrivals.ts";
 import { Replay } from "./replay.ts";
 import { revertFragments } from "./split-reverts.ts";
 
+/** For this many objects, only their own key of a large map is replayed. Further ones share a replay of everything. */
+const NARROW_REPLAYS_MAX = 8;
+
 /**
  * An object is as the edit that removed it saw it. Only a text or array with the given insertions is as their author had
  * it. Insertions are left out if they touch a word or value whose deletion this log would lack.
  */
 export function removedObjectsIn(rows: readonly Row[], schema: string | undefined): RemovedObjects {
+  const updates = rows.flatMap(({ segments }) => segments.map(({ update }) => update));
+  let whole: RemovedObjects | undefined;
+  let narrowReplays = 0;
+  return (id, inserted) => {
+    const [client, clock] = id;
+    const mayNarrow = whole === undefined && narrowReplays < NARROW_REPLAYS_MAX;
+    const narrowed = mayNarrow ? narrowToKeys(updates, [{ client, clock }])?.values() : undefined;
+    if (narrowed === undefined) return (whole ??= replayed(rows, schema))(id, inserted);
+    narrowReplays++;
+    const narrowRows = rows.map((row) => ({
+      ...row,
+      segments: row.segments.map((segment) => ({ ...segment, update: narrowed.next().value! })),
+    }));
+    return replayed(narrowRows, schema)(id, inserted);
+  };
+}
+
+function replayed(rows: readonly Row[], schema: string | undefined): RemovedObjects {
   const replay = new Replay([], schema, () => false);
   const hidden = idSetOf(replay.applyAll(rows));
   const { doc, removed, arrivals } = replay;

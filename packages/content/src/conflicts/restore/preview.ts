@@ -2,7 +2,7 @@
  * Says what restoring a conflict would change. It compares the present content with the result of the code that
  * restores, so that the two cannot disagree.
  */
-import { inferKind } from "@yarrow/replica/content";
+import { inferKind, narrowToKeys } from "@yarrow/replica/content";
 import * as Y from "yjs";
 import type { SharedType } from "../../model/items.ts";
 import { canonicalJson, isObject } from "../../model/nodes.ts";
@@ -29,7 +29,6 @@ export interface ValueChange {
 export class Preview {
   readonly #doc: Y.Doc;
   readonly #known: ElementsById = new Map();
-  readonly #roots = new Map<string, unknown>();
   #state: Uint8Array | undefined;
   /** The size of the copies that have been made of the document. */
   copiedBytes = 0;
@@ -60,14 +59,22 @@ export class Preview {
     const copy = new Y.Doc({ guid: "", gc: false });
     this.#state ??= Y.encodeStateAsUpdate(this.#doc);
     this.copiedBytes += this.#state.length;
-    Y.applyUpdate(copy, this.#state);
+    const keys = parts.map((part) => this.#outermostEntryOf(part)?.id);
+    const narrowed = keys.every((id) => id !== undefined) ? narrowToKeys([this.#state], keys) : undefined;
+    Y.applyUpdate(copy, narrowed?.[0] ?? this.#state);
+    const before = new Map([...roots].map((name) => [name, rootJson(copy, name)]));
     if (restoreHidden(copy, parts, options).failed.length > 0) return undefined;
-    return [...roots].flatMap((name) => {
-      if (!this.#roots.has(name)) this.#roots.set(name, rootJson(this.#doc, name));
+    return [...before].flatMap(([name, current]) => {
       const value = rootJson(copy, name);
-      if (value === undefined) return [];
-      return compare(name, [], this.#roots.get(name) ?? (Array.isArray(value) ? [] : {}), value);
+      return value === undefined ? [] : compare(name, [], current ?? (Array.isArray(value) ? [] : {}), value);
     });
+  }
+
+  /** The latest value, which may be deleted, of the root's key under which the content belongs. */
+  #outermostEntryOf(part: HiddenContent): Y.Item | undefined {
+    const { place, key } = part;
+    const at = place.route === null ? undefined : (stepsOf(part)[0]?.at ?? key);
+    return typeof at === "string" ? this.#doc.share.get(place.root ?? "")?._map.get(at) : undefined;
   }
 
   #lacksObject(part: HiddenContent): boolean {
