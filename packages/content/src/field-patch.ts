@@ -121,7 +121,9 @@ class DecodedRecord {
     const firsts = this.#children.get(parent);
     if (firsts === undefined || depth > JSON_DEPTH_MAX) return undefined;
     const fields = new Map<string, Field>();
-    for (const [key, rivals] of Map.groupBy(firsts, ({ parentSub }) => parentSub)) {
+    const byKey = new Map<string | null, Y.Item[]>();
+    for (const first of firsts) append(byKey, first.parentSub, first);
+    for (const [key, rivals] of byKey) {
       if (key === null) return undefined;
       const values = this.#valuesFrom(rivals) ?? [];
       for (const value of values) this.#isVisible.set(value, false);
@@ -195,8 +197,11 @@ function isScalar(value: unknown): boolean {
   return typeof value === "string" || typeof value === "boolean" || Number.isFinite(value);
 }
 
+/** Most lists keep one value, and a push to an empty array would reserve space for seventeen. */
 function append<Key, Value>(lists: Map<Key, Value[]>, key: Key, value: Value): void {
-  lists.getOrInsert(key, []).push(value);
+  const list = lists.get(key);
+  if (list === undefined) lists.set(key, [value]);
+  else list.push(value);
 }
 
 function writeClocks(encoder: encoding.Encoder, clocks: readonly (readonly [number, number])[]): void {
