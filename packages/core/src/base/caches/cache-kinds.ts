@@ -128,7 +128,7 @@ export const CACHE_KINDS = {
     isSingle: true,
   },
   "written-leaves": {
-    holds: "The leaves of the set tree that were written last",
+    holds: "The leaves of the set tree that were read or written last",
     onMiss: "A commit reads the leaf from the database",
     unit: "entries",
     sizeMax: 512,

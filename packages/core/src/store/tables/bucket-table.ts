@@ -29,7 +29,7 @@ export class BucketTable {
   readonly #update: Command;
   readonly #insert: Command;
   readonly #delete: Command;
-  /** The leaves that were written last, because typing in a document rewrites the same leaf repeatedly. */
+  /** The leaves that were used last, because typing in a document rewrites the same leaf repeatedly. */
   readonly #written: Cache<NodePath, BucketRow>;
 
   constructor(connection: Connection, caches: SpaceCaches) {
@@ -54,7 +54,10 @@ export class BucketTable {
     const written = this.#connection.open ? this.#written.peek(path) : undefined;
     if (written !== undefined) return written;
     const stored = this.#read.get(path);
-    return stored && toRow(stored);
+    const row = stored && toRow(stored);
+    // Loading a document reads its leaf, and the commit that follows needs the same one.
+    if (row?.items !== undefined) this.#written.set(path, row);
+    return row;
   }
 
   write(row: BucketRow & { readonly items: Uint8Array }): void {
