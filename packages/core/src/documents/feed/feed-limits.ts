@@ -41,8 +41,8 @@ export const LIST_GATHER_MS = 2_000;
 
 /** How long the response of a poll stays open, give or take a half. */
 export const OPEN_RESPONSE_MS = 300_000;
-/** How old a grant without an end may be before such a response sends anything more. */
-export const OPEN_GRANT_MS = 30_000;
+/** How old a grant without an end may be before such a response sends anything more. An idle poll asks as often. */
+export const OPEN_GRANT_MS = 10_000;
 /** The least time between two shared answers with news. Lower: devices store and render more often while users type. */
 export const GATHER_MS = 50;
 /** The size of the largest shared answer. A peer may have to buffer it for each device. */

@@ -11,10 +11,11 @@
  */
 import { PAUSE_MS, POLL_MS } from "@yarrow/client/wire";
 import type { CountChanges, PeerRecord, PullLine } from "@yarrow/client/wire";
-import { isAlive } from "@yarrow/protocol";
+import { isAlive, YarrowError } from "@yarrow/protocol";
 import type { ArrivalSequence } from "@yarrow/replica";
 import { whenElapsed } from "../../../base/concurrency/waits.ts";
 import type { Wait } from "../../../base/concurrency/waits.ts";
+import { messageOf } from "../../../base/errors/error-message.ts";
 import { withoutContext } from "../../../base/time/background.ts";
 import { performance } from "../../../base/time/performance.ts";
 import type { FeedReader } from "../../../documents/feed/change-feed.ts";
@@ -104,7 +105,7 @@ export class Audience {
   }
 
   async #run(): Promise<void> {
-    const { collections, prefix, turns } = this.#context;
+    const { collections, prefix, turns, log } = this.#context;
     const stopWatching = collections.conflicts.onChanged((name) => {
       if (!name.startsWith(prefix)) return;
       this.#recounted.add(name);
@@ -122,8 +123,10 @@ export class Audience {
         else await this.#share(answer, recounted);
         if (performance.now() < nextAtMs) await turns.after(whenElapsed(nextAtMs - performance.now()));
       }
-    } catch {
-      // Whatever has failed, the responses end after a whole answer, and each device's next request gets the error.
+    } catch (error) {
+      // The responses end after a whole answer. Each device's next request gets an operating error, but no other.
+      if (!this.isClosed && !(error instanceof YarrowError))
+        log({ level: "error", message: "cannot answer the devices of a prefix", fields: { error: messageOf(error) } });
     } finally {
       stopWatching();
       this.close();
