@@ -52,6 +52,7 @@ export function changesOf(conflict: Conflict): Difference[] {
       : [],
   );
   if (replaced.length + inserted.length > 0) return [...replaced, ...inserted];
+  if (root === null && Array.isArray(value) && value.length === 0 && text === "") return [];
   if (kind !== "overwritten" || path === null)
     return [{ path: placeOfText(conflict), value: readableNodes(value) ?? text }];
   return [{ path: root === null ? [] : [root, ...path], current, value: readable(conflict) }];

@@ -50,3 +50,7 @@ test.each([
 ])("[CON1753] the error “%s” keeps the capitals of names", (message, shown) => {
   expect(asSentence(message, ["", "pump"])).toBe(shown);
 });
+
+test("[CNF1700] a kept version whose edits show nothing has no row of changes", () => {
+  expect(changesOf({ kind: "deleted", root: null, path: null, text: "", value: [], changes: [] })).toEqual([]);
+});

@@ -41,7 +41,7 @@ const CHANGES_SHOWN = 5;
 
 export function defineConflicts(command: Command, end: (code: ExitCode) => void): void {
   command
-    .description("List, restore and dismiss content that a concurrent edit has hidden.")
+    .description("List, restore and dismiss edits that a merge has hidden or mixed with others.")
     // Options belong to the subcommands.
     .allowUnknownOption();
   command
@@ -52,7 +52,7 @@ export function defineConflicts(command: Command, end: (code: ExitCode) => void)
     .action(async (name: string | undefined, options: ListOptions) => end(await list(name, options)));
   command
     .command("restore")
-    .description("Put the hidden content back, as a new edit.")
+    .description("Put the conflict's content back, as a new edit.")
     .argument("<name>", "document name (not URL-encoded)")
     .argument("<id>", "conflict id")
     .addOption(
@@ -66,7 +66,7 @@ export function defineConflicts(command: Command, end: (code: ExitCode) => void)
     .action(async (name: string, id: string, options: RestoreOptions) => end(await restore(name, id, options)));
   command
     .command("dismiss")
-    .description("Discard the hidden content on all peers.")
+    .description("Discard the conflict's content on all peers.")
     .argument("[name]", "document name (not URL-encoded)")
     .argument("[id]", "conflict id")
     .option("--field <key>", "dismiss all overwritten values of this field instead")
