@@ -113,6 +113,11 @@ export const COMMON_LIMITS: Readonly<Record<string, readonly (readonly [what: st
     ["Stateless message that reaches other peers", "{STATELESS_BYTES_MAX}"],
     ["Memory for incoming requests and messages", "{upload-budget:UPLOADS_BYTES_MAX}, or less in a small container"],
     ["Wait for that memory while no upload finishes", "{upload-budget:UPLOAD_WAIT_MS}"],
+    [
+      "Memory for large documents and responses that clients have yet to read",
+      "{download-budget:DOWNLOADS_BYTES_MAX}, or less in a small container",
+    ],
+    ["Wait of an HTTP read for that memory", "{large-replies:DOWNLOAD_WAIT_MS}"],
   ],
   "Browser sessions": [
     [
