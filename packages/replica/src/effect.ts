@@ -439,7 +439,7 @@ export type Fact =
   | { readonly kind: "filled"; readonly because: "equal" | "agreed"; readonly ms: number }
   /**
    * Clients are accepted without an initial sync. The operator has said so (`skipped`), or the peer has no other peer's
-   * address (`no-peers`). For an added space, no synced peer was reachable (`alone`) or made progress (`stuck`).
+   * address (`no-peers`).
    */
   | { readonly kind: "not-filled"; readonly because: "skipped" | "no-peers"; readonly ms: number }
   /** The initial sync has made no progress for a while. The peer keeps waiting. */
