@@ -44,3 +44,40 @@ it.each(seeds(200))("[CNT101] a deletion is listed only if the moving site lacke
   });
   expect(repaired).toEqual(text.toString() === seen ? [] : [text.toString()]);
 });
+
+it("[CNT101] many late moves read each copy as often as a few do", () => {
+  const search = (moves) => {
+    const lines = Array.from({ length: moves }, (_, at) => `Do not open valve ${at} today.`);
+    const doc = written(lines.join("\n\n"));
+    const office = copyOf(doc);
+    const rows = [];
+    const log = (update, source) =>
+      rows.push({ arrivedMs: 0, isLive: false, segments: [{ update, source, principal: "ann" }] });
+    log(Y.encodeStateAsUpdate(doc), "local");
+    doc.on("update", (update) => log(update, "local"));
+    office.on("update", (update) => log(update, "repair"));
+    for (const block of doc.getXmlFragment("default").toArray()) block.get(0).delete(3, "not ".length);
+    const blocks = office.getXmlFragment("default");
+    for (let count = 0; count < moves; count++)
+      office.transact(() => {
+        blocks.push([blocks.get(0).clone()]);
+        blocks.delete(0, 1);
+      });
+
+    const replay = new Replay([], undefined, () => false);
+    replay.applyAll(rows);
+    const lastCopy = replay.doc.getXmlFragment("default").toArray().at(-1).get(0);
+    const start = lastCopy._start;
+    let reads = 0;
+    Object.defineProperty(lastCopy, "_start", {
+      get() {
+        reads++;
+        return start;
+      },
+    });
+    const found = findLateDeletions(replay, () => true, []).map(({ merged }) => merged.trim());
+    expect(found).toEqual(lines.map(() => "not"));
+    return reads;
+  };
+  expect(search(40)).toBe(search(4));
+});

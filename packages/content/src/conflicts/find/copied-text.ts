@@ -3,6 +3,7 @@
  * deletions its copy lacks, so each word is tried as it read before each of them, and the longest match counts.
  */
 import type { SharedType } from "../../model/items.ts";
+import { countWhile } from "../../model/search.ts";
 import { splitRuns } from "../../model/sequences.ts";
 import { unitsOf } from "../../model/units.ts";
 import type { Unit } from "../../model/units.ts";
@@ -22,6 +23,12 @@ export interface Returned {
   readonly user: string;
 }
 
+/** The characters that a text shows. */
+export interface ShownText {
+  readonly units: readonly Unit[];
+  readonly text: string;
+}
+
 interface Match {
   readonly reading: readonly OldCharacter[];
   readonly start: number;
@@ -36,16 +43,27 @@ const CONTEXT_CHARACTERS = 64;
 /** The characters that are searched for the blocks of one update. Beyond that, no more is found. */
 const SEARCHED_CHARACTERS_MAX = 200_000_000;
 
+export function readShownText(type: SharedType): ShownText {
+  const units = [...unitsOf(type)].filter(({ text }) => text !== "");
+  return { units, text: units.map(({ text }) => text).join("") };
+}
+
 export class CopiedText {
-  /** Undefined stands for the end of a text. */
-  readonly #units: readonly (Unit | undefined)[];
+  readonly #parts: readonly ShownText[];
+  /** Has a line feed at its start, and after each part. */
   readonly #text: string;
+  /** The offset of each part in that text. */
+  readonly #starts: number[] = [];
   #searched = 0;
 
-  constructor(texts: readonly SharedType[]) {
-    const characters = (text: SharedType): Unit[] => [...unitsOf(text)].filter((unit) => unit.text !== "");
-    this.#units = [undefined, ...texts.flatMap((text) => [...characters(text), undefined])];
-    this.#text = this.#units.map((unit) => unit?.text ?? "\n").join("");
+  constructor(parts: readonly ShownText[]) {
+    let whole = "\n";
+    for (const { text } of parts) {
+      this.#starts.push(whole.length);
+      whole += `${text}\n`;
+    }
+    this.#parts = parts;
+    this.#text = whole;
   }
 
   /** `block` has a line feed at the end of each of its texts. */
@@ -97,9 +115,15 @@ export class CopiedText {
 
   #returnedIn({ reading, start }: Match): Returned[] {
     return reading.flatMap(({ deletion }, at) => {
-      const unit = this.#units[start + at];
+      const unit = this.#unitAt(start + at);
       return unit === undefined || deletion === undefined ? [] : { unit, user: deletion.user };
     });
+  }
+
+  /** Undefined at the end of a part. */
+  #unitAt(offset: number): Unit | undefined {
+    const index = countWhile(this.#starts.length, (at) => this.#starts[at]! <= offset) - 1;
+    return this.#parts[index]?.units[offset - this.#starts[index]!];
   }
 }
 

@@ -16,8 +16,8 @@ import type { Unit } from "../../model/units.ts";
 import type { StoredJoin } from "../words/stored-join.ts";
 import { WordPlaces } from "../words/word-places.ts";
 import type { Arrival, Row } from "./arrivals.ts";
-import { CopiedText } from "./copied-text.ts";
-import type { OldCharacter } from "./copied-text.ts";
+import { CopiedText, readShownText } from "./copied-text.ts";
+import type { OldCharacter, ShownText } from "./copied-text.ts";
 import { describeReturned } from "./describe-returned.ts";
 import { isSameSender, namedBy } from "./late-side.ts";
 import type { Replay } from "./replay.ts";
@@ -45,6 +45,11 @@ interface Suspect {
   readonly deletionOf: (id: Y.ID, arrival: Arrival) => OldCharacter["deletion"];
 }
 
+/** A text that may be a copy, with the index of the last update that has written into it. */
+interface WrittenText extends ShownText {
+  readonly writtenAt: number;
+}
+
 /**
  * Whether a new update has removed a block that lacked some of its text already, or has deleted what was gone. The replay
  * need not be whole.
@@ -67,14 +72,17 @@ export function findLateDeletions(
     ...lateArrivals(replay, isNew).map((removal) => deletedBefore(replay, removal)),
     ...sent.flatMap(({ update, user }) => deletedAfter(replay, union(Y.decodeUpdate(update).ds), user)),
     ...heldDeletions(replay, isNew).flatMap(({ ids, user }) => deletedAfter(replay, ids, user)),
-  ];
+  ].filter(({ blocks }) => blocks.length > 0);
+  if (suspects.length === 0) return [];
+  // A line that hangs delivers each move as an update of its own, so the document is read once for all of them.
+  const deleters = deletersIn(replay, [...new Set(suspects.flatMap(({ blocks }) => blocks))]);
+  const firstRemoval = suspects.reduce((least, { removal }) => Math.min(least, removal.index), Infinity);
+  const written = new Map<SharedType, WrittenText[]>();
   const returned = suspects.flatMap((suspect) => {
-    if (suspect.blocks.length === 0) return [];
-    const isCopy = ({ id }: Y.Item): boolean => replay.arrivals.indexOf(id) >= suspect.removal.index;
-    const roots = new Set(suspect.blocks.map(rootOf));
-    const texts = [...roots].flatMap((root) => textsIn(root).filter((text) => [...itemsOf(text)].some(isCopy)));
-    const copies = new CopiedText(texts.filter(({ _item }) => _item?.deleted === false));
-    const deleters = deletersIn(replay, suspect.blocks);
+    const texts = [...new Set(suspect.blocks.map(rootOf))].flatMap((root) =>
+      written.getOrInsertComputed(root, () => textsWrittenSince(replay, root, firstRemoval)),
+    );
+    const copies = new CopiedText(texts.filter(({ writtenAt }) => writtenAt >= suspect.removal.index));
     return suspect.blocks.flatMap((block) =>
       copies.findReturned(textsIn(block).flatMap((text) => charactersOf(replay, suspect, text, deleters))),
     );
@@ -132,6 +140,14 @@ function blocksRemovedBy(doc: Y.Doc, { deleted }: Arrival): SharedType[] {
   return rangesOf(deleted).flatMap((range) =>
     [...itemsIn(doc, range)].filter(isOutermost).flatMap((item) => typeIn(item) ?? []),
   );
+}
+
+/** The visible texts that the update with this index, or a later one, has written into. */
+function textsWrittenSince({ arrivals }: Replay, root: SharedType, index: number): WrittenText[] {
+  return textsIn(root).flatMap((text) => {
+    const writtenAt = [...itemsOf(text)].reduce((last, { id }) => Math.max(last, arrivals.indexOf(id)), -1);
+    return text._item!.deleted || writtenAt < index ? [] : { ...readShownText(text), writtenAt };
+  });
 }
 
 /** The update that has deleted each unit of these blocks. */
