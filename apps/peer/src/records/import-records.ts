@@ -56,7 +56,9 @@ export async function importRecords(file: string, job: Job): Promise<Imported> {
     await write(patches, result, job);
     return result;
   } catch (error) {
-    job.options.note(`stopped after writing ${count(result.changed, "record")}; run the import again to continue`);
+    job.options.note(
+      `stopped after writing at least ${count(result.changed, "record")}; run the import again to continue`,
+    );
     throw error;
   }
 }
