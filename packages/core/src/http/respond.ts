@@ -240,6 +240,7 @@ async function prepare(
     request: request.source,
     http: request,
     sending: (bytes) => access.confirm().then(() => countSent(bytes)),
+    isRouted: () => replica === undefined || reaches(api, operation, scope, spaces, replica),
     push: (bytes) => access.isConfirmed && request.push?.(bytes) === true,
     demand,
     check,
@@ -350,6 +351,15 @@ function selectTarget(api: Api, route: Route, scope: Scope, spaces: readonly str
   }
   const replica = "select" in api ? api.select(operation, scope, spaces) : withoutSpaces(api, spaces);
   return { sources: replica, replica, handle: (context) => route.handle({ ...replica, ...context }) };
+}
+
+function reaches(api: Api, operation: Operation, scope: Scope, spaces: readonly string[], replica: Sources): boolean {
+  try {
+    return !("select" in api) || api.select(operation, scope, spaces) === replica;
+  } catch (error) {
+    if (error instanceof YarrowError) return false;
+    throw error;
+  }
 }
 
 function withoutSpaces(sources: Sources, [space]: readonly string[]): Sources {

@@ -56,6 +56,8 @@ export interface RequestContext<Query, Body> {
   readonly http: { readonly method: string; header(name: string): string | undefined };
   /** Call it before each part of a streamed response. It counts the bytes, and throws if the caller has lost access. */
   readonly sending: (bytes: number) => Promise<void>;
+  /** Whether a new request would reach the same replica. A space can be closed or added during a long response. */
+  readonly isRouted: () => boolean;
   /**
    * Sends whole lines at once, which is much cheaper than yielding them. Call it only after the first line, and while the
    * handler is running. Returns false, and sends nothing, if they must be yielded to wait for the reader or `authorize`.

@@ -172,12 +172,12 @@ function pullOf(context: Context<PullRequest & { readonly copies?: Copies["copie
 }
 
 async function* answer(context: Context, request: Pull): ReturnType<typeof pull> {
-  const { feed, devices, names, cursors, log, caller, signal, refusesUsers } = context;
+  const { feed, devices, names, cursors, log, caller, signal, refusesUsers, isRouted } = context;
   const { collections, records } = context.features;
   const { prefix = "" } = context.query;
   const turns = new Turns(devices, { prefix, user: caller.user }, signal);
   const parts = { collections, records, feed, devices, names, cursors, log, prefix, caller, signal, turns };
-  const isServing = (): boolean => !refusesUsers() && collections.replica.notYet() === undefined;
+  const isServing = (): boolean => isRouted() && !refusesUsers() && collections.replica.notYet() === undefined;
   try {
     yield* pull(parts, request, { push: context.push, isServing });
   } catch (error) {

@@ -252,6 +252,19 @@ describe("an open response", () => {
     expect(await ask({ since: [cursor], stay: true }, "ann")).toHaveProperty("cursor");
   });
 
+  it.each([
+    ["is closed", { spaces: { a: {} } }, { a: { closed: true } }, "a/secret"],
+    ["moves to a new space", { spaces: { b: {} }, keepUnlisted: true }, { a: {}, b: {} }, undefined],
+  ])("[DEV1604] ends without a later write when its prefix %s", async (_, options, spaces, written) => {
+    const { peer, open } = await startSite({ cluster: "test", ...options });
+    await peer.ready();
+    const device = await open();
+    await peer.setSpaces(spaces);
+    if (written !== undefined) await peer.writeRecords(recordsOf({ [written]: { n: 1 } }));
+    await device.ended;
+    expect(namesOf(device.answers)).toEqual([]);
+  });
+
   it("[DEV1604] outlasts a demotion, and does not delay the stop", async () => {
     const { peer, open, deliver } = await startSite({ cluster: "test" });
     const other = await startPeer({ cluster: "test", peers: [peer.url] });

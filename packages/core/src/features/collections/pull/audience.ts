@@ -61,7 +61,6 @@ interface Encoding {
 export class Audience {
   readonly #context: PullContext;
   readonly #poll: Poll;
-  readonly #isServing: () => boolean;
   readonly #closed = new AbortController();
   readonly #reader: FeedReader;
   readonly #listeners = new Set<Listener>();
@@ -72,14 +71,13 @@ export class Audience {
   #recounted = new Set<string>();
   #wake: (() => void) | undefined;
 
-  /** It follows the context's prefix from the position `from`, until it is closed or `isServing` returns false. */
-  constructor(context: PullContext, from: ArrivalSequence, poll: Poll, isServing: () => boolean) {
+  /** It follows the context's prefix from the position `from`, until it is closed. */
+  constructor(context: PullContext, from: ArrivalSequence, poll: Poll) {
     const { prefix, devices } = context;
     const { signal } = this.#closed;
     const turns = new Turns(devices, { prefix, user: undefined, isShared: true }, signal);
     this.#context = { ...context, signal, turns };
     this.#poll = poll;
-    this.#isServing = isServing;
     this.#reader = { prefix, after: from };
     this.#from = from;
     withoutContext(() => void this.#run());
@@ -112,7 +110,7 @@ export class Audience {
       this.#wake?.();
     });
     try {
-      while (this.#isServing()) {
+      while (!this.isClosed) {
         const answer = await this.#read();
         const nextAtMs = performance.now() + (answer?.pauseMs ?? PAUSE_MS);
         const recounted = this.#recounted;

@@ -17,7 +17,7 @@ import type { Follow, PullContext } from "./pull-request.ts";
 export interface Outlet {
   /** Sends whole lines at once. If it returns false, it has sent nothing, and they must be yielded. */
   readonly push: (bytes: Uint8Array) => boolean;
-  /** Whether the peer would still accept a user's request. */
+  /** Whether the replica would still accept this request. */
   readonly isServing: () => boolean;
 }
 
@@ -40,12 +40,12 @@ export class OpenResponses {
     const { reader, replaces } = resume(context, request.since);
     const device = new Device(context, reader, request.counted, outlet);
     yield* device.ownAnswer(request, poll, replaces);
-    const shared = this.#join(context, () => new Audience(context, reader.after, poll, outlet.isServing));
+    const shared = this.#join(context, () => new Audience(context, reader.after, poll));
     try {
       while (!device.isOver && !shared.audience.isClosed) {
         await firstOf(device.whenDismissedBy(shared.audience), whenAborted(signal));
         const unsent = device.takeUnsent();
-        if (signal.aborted || shared.audience.isClosed) return;
+        if (signal.aborted || shared.audience.isClosed || !outlet.isServing()) return;
         if (unsent !== undefined) {
           yield unsent;
         } else if (!device.isOver) {
@@ -115,7 +115,7 @@ class Device implements Listener {
   }
 
   take(bytes: Uint8Array): boolean {
-    if (!this.isOver && this.#outlet.push(bytes)) return true;
+    if (!this.isOver && this.#outlet.isServing() && this.#outlet.push(bytes)) return true;
     this.#unsent = bytes;
     return false;
   }
