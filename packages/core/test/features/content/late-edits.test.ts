@@ -241,7 +241,12 @@ describe("typing that arrives after its block has moved and its document was ren
     await there.importUpdate("a", typedInto(update));
     await here.pauseLinks(false);
     await until(async () => (await there.show("a")).state === "deleted" && rootsEqual([here, there]));
-    await expect.poll(() => here.conflicts()).toMatchObject([{ name: "a", kind: "orphaned", text: " Late" }]);
+    await settle(here, there);
+    // The other site's document is kept as a version, in which the move hides the typing.
+    expect(await here.conflicts()).toMatchObject([
+      { name: "a", kind: "orphaned", text: " Late" },
+      { name: "a", kind: "deleted", text: "" },
+    ]);
   });
 
   it("[EDT8] is kept only under the name where it was typed, if the sites chose different names", async () => {
