@@ -66,7 +66,7 @@ async function printCsv(pages: Pages, peer: ControlClient, prefix: string): Prom
   if (source?.id === NO_SECRET)
     note(
       "this peer has no key for the checksums and cannot store one, so an import of this file needs --all",
-      "To import only the edited cells, export at a writer of this release. Its followers then get the key too.",
+      "To import only the edited cells, export at a writer. Its followers then get the key too.",
     );
   // Without a byte order mark, Excel assumes a legacy code page.
   await printCopy(`\uFEFF${csvLine([...headers, STAMP_COLUMN])}`);

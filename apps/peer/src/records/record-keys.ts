@@ -1,5 +1,4 @@
 /** Asks the peer for the keys with which the stamps of records are encrypted. */
-import { YarrowError } from "@yarrow/core/command";
 import type { ControlClient } from "../control.ts";
 import { NO_SECRET } from "./stamp-cell.ts";
 import type { KeySource } from "./stamp-cell.ts";
@@ -18,13 +17,7 @@ export async function readKeys(
   names: readonly string[],
   id?: string,
 ): Promise<RecordKeys> {
-  const answer = await peer
-    .ask("POST /records/keys", { query: { prefix }, body: { names, id } })
-    .catch((error: unknown) => {
-      // A peer of the previous release lacks the route.
-      if (!(error instanceof YarrowError) || !error.message.startsWith("not found: /records/keys")) throw error;
-      return { id: null, keys: [], peer: "of an earlier release" };
-    });
+  const answer = await peer.ask("POST /records/keys", { query: { prefix }, body: { names, id } });
   const keys = new Map(answer.keys.map((key, at) => [names[at]!, Buffer.from(key, "base64url")]));
   return { id: answer.id ?? NO_SECRET, peer: answer.peer, keys };
 }
