@@ -84,10 +84,13 @@ it("[WEB1200] lists that are open when the store passes keep only what is grante
 
 it("[WEB1200] the next user's offline typing in an inherited name is kept, and joins the document", async () => {
   const { peer, wire, visit } = await annsTablet();
-  const first = await passToBob(visit);
+  const first = visit("bob");
+  // A list that has the note would give it to the document that is cut off.
+  await untilConnected(collection(first, "orders/1"));
   wire.cut();
   const typed = first.open("orders/note");
   await untilRead(typed);
+  await until(() => typed.state.error !== undefined);
   typed.doc.getText("other").insert(0, "Bob");
   first.close();
   const note = visit("bob").open("orders/note");
