@@ -63,6 +63,7 @@ const CODES: Readonly<Record<string, ClientError["code"]>> = {
   YARROW_FILE_EXISTS: "too-large",
   YARROW_FILE_LIMIT: "too-large",
   YARROW_FOLLOWER: "read-only",
+  YARROW_SPACE_AWAY: "unavailable",
   400: "invalid",
   401: "denied",
   403: "denied",

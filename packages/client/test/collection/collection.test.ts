@@ -425,6 +425,24 @@ describe("access", () => {
     expect([pumps.state.error?.code, shown(pumps)]).toEqual(["denied", { 1: { note: "public" } }]);
   });
 
+  it("[SPC3] is offline while its space is away, and saves at the peer that hosts the space", async () => {
+    const away = await startPeer({ authorize, spaces: { pumps: "away" } });
+    const host = await startPeer({ authorize, spaces: { pumps: {} } });
+    const wire = await Wire.to(host);
+    wire.cut();
+    const alone = collection(startClient({ peers: [away.url], token: "ann" }), "pumps/");
+    await until(() => alone.state.error !== undefined);
+    expect(alone.state).toMatchObject({ error: { code: "unavailable", message: expect.stringContaining("pumps") } });
+    expect(alone.state.connection).not.toBe("refused");
+
+    const pumps = collection(startClient({ peers: [away.url, wire.url], token: "ann" }), "pumps/");
+    await pumps.patch("pumps/1", { a: 1 });
+    await until(() => pumps.state.error !== undefined);
+    wire.mode = "up";
+    await pumps.saved();
+    expect(await stored(host, "pumps/1")).toEqual({ a: 1 });
+  });
+
   it("[COL7] reveals nothing outside the token's prefix, and stops when the token is revoked", LONG, async () => {
     const key = createApplicationKey();
     const host = await startPeer({
