@@ -35,8 +35,8 @@ publicHoistPattern:
   - publint
   - vitest
 catalog:
-  "@aws-sdk/credential-provider-ini": 3.974.8
-  "@aws-sdk/credential-provider-node": 3.973.8
+  "@aws-sdk/credential-provider-ini": 3.974.9
+  "@aws-sdk/credential-provider-node": 3.973.9
   "@exodus/bytes": 1.16.0
   "@types/better-sqlite3": 9.6.0
   "@types/ws": 8.18.2
@@ -64,7 +64,7 @@ catalog:
   yaml: 2.9.1
   # A range, as for lib0 and y-protocols, so that an application and Yarrow share one copy. Tests cover the oldest version.
   yjs: ^13.6.9
-  zod: 4.7.3
+  zod: 4.7.4
 overrides:
   # The server's own ranges install two incompatible copies of Yjs. These versions work together.
   "@y/websocket-server>@y/protocols": 1.0.6-1
