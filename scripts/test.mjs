@@ -120,6 +120,8 @@ async function main(args) {
   }
   for (const times of Object.keys(forms).map(timesOf).filter(existsSync))
     console.log(describeTimes(JSON.parse(readFileSync(times, "utf8")), root));
+  // Steps run side by side, and a long log is read from its end.
+  for (const { name, output } of done) if (output !== undefined) show(name, output);
   report(done, performance.now() - startedAt);
   if (plan.kind === "quick") console.log("`npm test -- --all` also runs the long and the end-to-end tests.");
   if (plan.parts.includes("deploy") && env.YARROW_TEST_DEPLOY === undefined)
@@ -217,7 +219,7 @@ async function runInOrder(steps) {
   return done;
 }
 
-/** Runs one step. Its output is either streamed, or buffered and printed only on failure. */
+/** Runs one step. Its output is either streamed, or buffered and returned only on failure. */
 async function run(step) {
   const startedAt = performance.now();
   const elapsedMs = () => performance.now() - startedAt;
@@ -229,13 +231,19 @@ async function run(step) {
   // Clear the elapsed-time counter from this line.
   if (process.stdout.isTTY) process.stdout.write("\r\x1b[K");
   console.log(`${mark(verdict.ok)} ${step.name} ${paint(2, `${seconds(elapsedMs())} ${verdict.note}`)}`);
-  if (!verdict.ok && !step.streams) show(step, output);
-  return { name: step.name, ok: verdict.ok, note: verdict.note, ms: Math.round(elapsedMs()) };
+  const result = { name: step.name, ok: verdict.ok, note: verdict.note, ms: Math.round(elapsedMs()) };
+  if (verdict.ok || step.streams) return result;
+  writeFileSync(join(root, logOf(step.name)), output);
+  return { ...result, output };
 }
 
-function show(step, output) {
-  const path = join("test-results", `${step.name.replaceAll(" ", "-")}.log`);
-  writeFileSync(join(root, path), output);
+function logOf(name) {
+  return join("test-results", `${name.replaceAll(" ", "-")}.log`);
+}
+
+function show(name, output) {
+  const path = logOf(name);
+  console.log(`\n${mark(false)} ${name}`);
   // Some tools use colour whenever CI is set, regardless of NO_COLOR.
   const plain = colour() ? output : stripVTControlCharacters(output);
   const lines = plain.trimEnd().split("\n");
