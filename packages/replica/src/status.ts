@@ -229,11 +229,13 @@ function describeMissingLinks(parts: StatusParts): ReplicaLinkStatus[] {
   const { links, directory, membership, now } = parts;
   const open = links.open();
   const indirect = membership.indirect();
+  const ownId = parts.store.readPeerId();
   const described: ReplicaLinkStatus[] = [];
   for (const target of directory.targets()) {
     // A forgotten address stays in the directory until its last dial has ended.
     if (target.isForgotten) continue;
     if (isVacated(target) && !(target.configured && parts.filling.isNew)) continue;
+    if (isOwnFormerAddress(target, ownId)) continue;
     if (open.some((link) => link.leadsTo(target)) || (open.length > 0 && isSelf(target))) continue;
     const paused = links.paused || links.isPausedByName(target.url) || links.isPausedByName(target.peerId);
     // In a large cluster, a known peer without a link is normal.
@@ -300,6 +302,12 @@ function protectionOf({ key, dialled }: Link): ReplicaLinkStatus["protection"] {
 /** Whether the last dial got no connection, as opposed to a peer's refusal. */
 function isUnreached({ trouble }: Target): boolean {
   return /^(E|PROXY_)/.test(trouble?.code ?? "");
+}
+
+/** Others go on reporting it after this peer has moved. It is dialled, because a copy of this disk may run there. */
+function isOwnFormerAddress(target: Target, ownId: PeerId): boolean {
+  const hasNoAnswer = target.trouble === undefined || isUnreached(target);
+  return !target.configured && target.peerId === ownId && hasNoAnswer;
 }
 
 /** This peer's own address is shown only while it has no links, because a shared address list includes every peer. */

@@ -66,6 +66,18 @@ describe("why there is no link", () => {
     cluster.run(MINUTE);
     expect(listed(cluster, a)).toEqual(["ws://b:1 open"]);
   });
+
+  it("[MEM27] a peer that has moved does not list its former address", () => {
+    const cluster = new Cluster();
+    const before = cluster.add({ url: "ws://a:1" });
+    cluster.add({ url: "ws://b:1", peers: [before.url] });
+    cluster.run(MINUTE);
+    cluster.remove(before);
+    const moved = cluster.add({ url: "ws://a:2", store: before.store, peers: ["ws://b:1"] });
+    cluster.run(MINUTE);
+    expect(moved.of("dial").map(({ url }) => url)).toContain("ws://a:1");
+    expect(listed(cluster, moved)).toEqual(["ws://b:1 open"]);
+  });
 });
 
 describe("a peer that has left permanently", () => {
