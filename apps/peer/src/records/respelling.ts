@@ -78,9 +78,12 @@ function isSameQuantity(cell: string, exported: string): boolean {
   // A spreadsheet may drop a unit, but never adds or changes one.
   if (saved.unit !== "" && saved.unit !== original.unit) return false;
   const hasExponent = /e/i.test(cell);
+  // The values below are rounded, and would hide an edit of the last digit of a long id.
+  const precise = significantDigitsOf(cell);
+  if (!hasExponent && precise.length > KEPT_DIGITS && precise !== significantDigitsOf(exported)) return false;
   if (PLAIN_NUMBER.test(exported) && !hasExponent) {
-    // It adds no zeros or separators to a plain number either, so a user has made 007 of 7, and 1.234 of 1234.
-    if (digitsOf(cell).length > digitsOf(exported).length) return false;
+    // It adds no sign, zeros or separators to a plain number either, so a user has made 007 of 7, and 1.234 of 1234.
+    if (cell.startsWith("+") || digitsOf(cell).length > digitsOf(exported).length) return false;
     if (!exported.includes(".") && /[.,]/.test(cell)) return false;
   }
   const isFraction = original.unit === "%" && saved.unit === "";
@@ -166,6 +169,10 @@ function withoutFinalZeros(parts: readonly number[]): number[] {
 
 function digitsOf(text: string): string {
   return text.replaceAll(/\D/g, "");
+}
+
+function significantDigitsOf(text: string): string {
+  return digitsOf(text).replaceAll(/^0+|0+$/g, "");
 }
 
 function shapeOf(text: string): string {
