@@ -26,6 +26,8 @@ export class ConflictsView {
   #counts: ReadonlyMap<string | undefined, number> | undefined;
   /** The JSON of the selection that is shown or being loaded. */
   #selection: string | undefined;
+  /** Undefined while no list is shown. */
+  #page: ConflictPage | undefined;
   #dueMs = 0;
 
   constructor() {
@@ -53,21 +55,20 @@ export class ConflictsView {
   /** Asks the peer again if the list is old. `status` is that of the whole process. */
   refresh(status: Status): void {
     this.#counts = conflictsBySpace(status);
+    this.#drawNote();
     if (!this.#task.isRunning && performance.now() > this.#dueMs) this.reload();
   }
 
   reload(delayMs = 0): void {
-    const counts = this.#counts;
-    if (byId("conflicts").hidden || counts === undefined) return;
-    const spaces = readSpace() === undefined ? [...counts.keys()] : [readSpace()];
+    if (byId("conflicts").hidden || this.#counts === undefined) return;
+    const spaces = this.#spaces();
     const selection = readConflictSelection();
     this.#task.start(async (signal) => {
       const startMs = performance.now();
       const page = await findConflicts(spaces, selection, signal);
       const pauseMs = Math.max(REFRESH_MS, PAUSE_FACTOR * (performance.now() - startMs));
       this.#dueMs = performance.now() + Math.min(PAUSE_MAX_MS, pauseMs);
-      const total = spaces.reduce((sum, space) => sum + (this.#counts?.get(space) ?? 0), 0);
-      if (!byId("conflicts").hidden) await this.#draw(page, total, signal);
+      if (!byId("conflicts").hidden) await this.#draw(page, signal);
     }, delayMs);
   }
 
@@ -75,10 +76,15 @@ export class ConflictsView {
   clear(): void {
     this.#task.cancel();
     this.#selection = undefined;
+    this.#page = undefined;
     this.#list.clear();
   }
 
-  async #draw(page: ConflictPage, total: number, signal: AbortSignal): Promise<void> {
+  #spaces(): (string | undefined)[] {
+    return readSpace() === undefined ? [...this.#counts!.keys()] : [readSpace()];
+  }
+
+  async #draw(page: ConflictPage, signal: AbortSignal): Promise<void> {
     const { conflicts, matches, failures } = page;
     const selection = readConflictSelection();
     const skipped = skippedOf(selection);
@@ -91,15 +97,27 @@ export class ConflictsView {
     const none = isFiltered(selection) ? "No conflict matches." : "No open conflicts.";
     if (matches + failures.length === 0) notes.push(element("p", { class: "empty" }, none));
     await this.#list.show(conflicts, notes, signal);
-    const range = `${formatNumber(skipped + 1)}–${formatNumber(skipped + conflicts.length)}`;
-    const all = describeTotal(page, isFiltered(selection) ? undefined : total);
-    render(byId("conflicts-note"), matches === conflicts.length ? count(matches, "conflict") : `${range} of ${all}`);
+    this.#page = page;
+    this.#drawNote();
     // A button with `disabled` would lose the keyboard focus on the last page.
     byId("conflicts-previous").ariaDisabled = String(skipped === 0);
     byId("conflicts-next").ariaDisabled = String(matches <= skipped + CARDS_MAX);
   }
 
+  /** A slow page is read rarely, but its total follows the status. */
+  #drawNote(): void {
+    if (this.#page === undefined || byId("conflicts").hidden) return;
+    const { conflicts, matches } = this.#page;
+    const selection = readConflictSelection();
+    const skipped = skippedOf(selection);
+    const total = this.#spaces().reduce((sum, space) => sum + (this.#counts?.get(space) ?? 0), 0);
+    const range = `${formatNumber(skipped + 1)}–${formatNumber(skipped + conflicts.length)}`;
+    const all = describeTotal(this.#page, isFiltered(selection) ? undefined : total);
+    render(byId("conflicts-note"), matches === conflicts.length ? count(matches, "conflict") : `${range} of ${all}`);
+  }
+
   #showNothing(note: string, ...errors: readonly HTMLElement[]): void {
+    this.#page = undefined;
     this.#list.clear(...errors);
     render(byId("conflicts-note"), note);
   }
@@ -117,7 +135,7 @@ function pageHref(skipped: number): string {
   return conflictsHref({ ...readConflictSelection(), skipped: skipped > 0 ? String(skipped) : "" });
 }
 
-/** `total` is the number in the status, which is a moment older than the page. */
+/** `total` is the number in the status, which can be older than the page. */
 function describeTotal({ matches, isComplete }: ConflictPage, total: number | undefined): string {
   if (isComplete) return formatNumber(matches);
   return total === undefined ? `at least ${formatNumber(matches)}` : formatNumber(Math.max(total, matches));

@@ -18,7 +18,7 @@ interface ListedFile {
 const REFRESH_MS = 3_000;
 /** How long the browser gets to start saving a download. */
 const SAVE_MS = 60_000;
-const COLUMNS = ["File", "Type", "Size", "By", "Added"];
+const COLUMNS = ["File", "Size", "By", "Added"];
 
 export class DocumentFiles {
   readonly #listing = new LatestTask((message) => this.#draw([], message));
@@ -93,9 +93,9 @@ function keyOf(name: string | undefined, id: string): string {
 function drawRow({ id, filename, type, bytes, by, at, complete }: ListedFile, isDownloading: boolean): HTMLElement {
   const name = element("bdi", {}, printable(filename));
   const first = complete
-    ? [element("button", { class: "button", "data-file": id }, name)]
+    ? [element("button", { class: "button", "data-file": id, title: type }, name)]
     : [name, " ", badge("warning", "Incomplete")];
   if (isDownloading) first.push(" ", badge("neutral", "Downloading…"));
-  const cells = [type, formatBytes(bytes), printable(by ?? "–"), formatTime(at)].map((cell) => element("td", {}, cell));
+  const cells = [formatBytes(bytes), printable(by ?? "–"), formatTime(at)].map((cell) => element("td", {}, cell));
   return element("tr", { "data-key": id }, element("th", { scope: "row" }, ...first), ...cells);
 }

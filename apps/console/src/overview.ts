@@ -115,7 +115,7 @@ function drawFigures({ documents, sessions, store, spaces }: Status, links: read
           links.length === 0 ? "no other peers" : lag,
         ]
       : countSpaces(spaces),
-    ["Storage", formatBytes(store.bytes), count(store.logRows, "log row")],
+    ["Storage", formatBytes(store.bytes), count(store.logRows, "stored change")],
   ] as const;
   const tiles = figures.map(([name, value, more]) =>
     element(
@@ -159,7 +159,7 @@ function drawArchive(archive: Archive | null): HTMLElement {
   const rows: [string, Child][] = [
     ["Location", element("code", {}, url)],
     ["Lag", formatDuration(behindMs)],
-    ["Waiting", count(waitingRows, "log row")],
+    ["Waiting", count(waitingRows, "change")],
     ["Full copy", isComplete ? "Complete" : "Older content is not archived yet"],
     ["Since startup", `${count(written.objects, "object")}, ${formatBytes(written.bytes)}`],
   ];
