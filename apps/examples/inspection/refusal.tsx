@@ -50,7 +50,7 @@ function Discard({ item, onClose }: { item: OutboxItem; onClose: () => void }): 
   return (
     <Dialog title={`Discard the ${WORDS[kind].subject} of ${tagOf(name)}?`} button="Discard" {...{ submit, onClose }}>
       <p>{WORDS[kind].effect}</p>
-      {refused && <Changes name={name} fields={fields} headings={["Saved", "Will be lost"]} />}
+      {refused && <Changes name={name} fields={fields} headings={["Saved", "Your change"]} />}
     </Dialog>
   );
 }

@@ -55,6 +55,9 @@ export function createBackend({ peers, privateKey, password }: Settings): Expres
 
   app.use("/api", reviewRoutes(connectAs(PROOFREADER, peers, privateKey)));
 
+  // Notes are addressed after the #, so any other path is a mistake.
+  app.get("/*path", (_request, response) => response.status(404).send('No such page. <a href="/">Open Notes</a>'));
+
   return app.use(reportError);
 }
 

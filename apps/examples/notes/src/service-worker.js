@@ -4,7 +4,7 @@ const CACHE = "page";
 const NETWORK_TIMEOUT_MS = 2_000;
 
 self.addEventListener("install", (event) => event.waitUntil(install()));
-self.addEventListener("activate", (event) => event.waitUntil(removeOldFiles()));
+self.addEventListener("activate", (event) => event.waitUntil(activate()));
 self.addEventListener("fetch", (event) => {
   const { origin, pathname } = new URL(event.request.url);
   if (origin === location.origin && FILES.includes(pathname)) event.respondWith(respond(pathname));
@@ -15,7 +15,9 @@ async function install() {
   await self.skipWaiting();
 }
 
-async function removeOldFiles() {
+async function activate() {
+  // Otherwise the page of the first visit would not use the cache.
+  await self.clients.claim();
   const cache = await caches.open(CACHE);
   for (const request of await cache.keys()) {
     if (!FILES.includes(new URL(request.url).pathname)) await cache.delete(request);
