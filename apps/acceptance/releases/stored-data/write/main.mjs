@@ -37,6 +37,8 @@ const IS_SINCE_0_13 = manifest.version.localeCompare("0.13.0", "en", { numeric: 
 const IS_SINCE_0_14 = manifest.version.localeCompare("0.14.0", "en", { numeric: true }) >= 0;
 /** Since 0.16.0, a device stores calls instead of edits, and an open document does not take an unsent patch. */
 const IS_SINCE_0_16 = manifest.version.localeCompare("0.16.0", "en", { numeric: true }) >= 0;
+/** Remembered protections, keys of CSV exports and inherited stores exist since 0.17.0. */
+const IS_SINCE_0_17 = manifest.version.localeCompare("0.17.0", "en", { numeric: true }) >= 0;
 /** It wins against every device. */
 const HIGHEST_CLIENT = 2 ** 32 - 1;
 const refuseNegative = ({ after }) => (after?.data?.count < 0 ? "negative" : undefined);
@@ -84,6 +86,8 @@ if (IS_SINCE_0_11) await writeWiki();
 if (IS_SINCE_0_12) await writeDeletions();
 await writeArchive({ isTrimmed: IS_SINCE_0_13 });
 if (IS_SINCE_0_14) await writeStandby();
+// The first releases lack what it imports.
+if (IS_SINCE_0_17) await (await import("./shop.mjs")).writeShop(COMMAND);
 if (!IS_SINCE_0_16) execFileSync(process.execPath, [`${import.meta.dirname}/edits.mjs`], { stdio: "inherit" });
 process.exit(0);
 
