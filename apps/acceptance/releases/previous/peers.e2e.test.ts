@@ -7,6 +7,7 @@ import { VERSION } from "@yarrow/peer/src/version.ts";
 import { Workbench } from "@yarrow/peer/test/helpers/command.ts";
 import { LIMIT_MS } from "@yarrow/testing/run";
 import { PREVIOUS } from "../releases.ts";
+import { unpackStored } from "../stored-data/stored.ts";
 import { Site, prepareCluster } from "./daemons.ts";
 
 const EQUAL = ["wait", "--equal", "--timeout", "2m"];
@@ -136,6 +137,8 @@ it("[API29] today's command works with a peer of the previous release", async ()
   await site.start("previous");
   expect(await site.yarrowOf("current", "append", "log", "one")).toMatchObject({ root: "body" });
   expect(Object.keys((await site.yarrow("show", "log")).roots)).toEqual(["body"]);
+  const sheet = unpackStored("0.17.0", "shop.csv", join(bench.folder, "shop.csv"));
+  await expect(site.yarrowOf("current", "records", "import", sheet)).rejects.toThrow("release is too old");
 });
 
 /** A page of the previous release that types and adds records. It notes each word that a peer has acknowledged. */

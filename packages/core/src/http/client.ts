@@ -120,10 +120,13 @@ export class HttpClient {
       response.resume();
       throw this.#parts.lost(new Error(`the server redirects to ${response.headers.location}`));
     }
-    throw errorOf(
-      await readText(response).catch((error: Error) => Promise.reject(this.#parts.lost(error))),
-      statusCode,
-    );
+    const text = await readText(response).catch((error: Error) => Promise.reject(this.#parts.lost(error)));
+    const refusal = errorOf(text, statusCode);
+    // With a wrong sub-path in the URL, the peer names that too.
+    if (!refusal.message.startsWith(`not found: ${route.split(" ")[1]};`)) throw refusal;
+    throw new YarrowError("YARROW_PROTOCOL_UNSUPPORTED", `the peer's release is too old, because it lacks ${route}`, {
+      hint: "Restart the peer with this release, which keeps its edits.",
+    });
   }
 
   #send(
