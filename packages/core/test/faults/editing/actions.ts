@@ -136,6 +136,8 @@ export async function restoreConflict(run, { site, user, random, conflict }) {
   const what = `${kind} conflict ${id} of ${name} with ${JSON.stringify(text)}`;
   run.note(`  ${what}`);
   const before = await copyAt(site.peer, name);
+  const inCopies = await wordsOfGroup(site.peer, chosen);
+  const removedEarlier = inCopies.filter((word) => run.words.get(word).isRemoved);
   await replacing(run, { site, name }, () => site.peer.restoreConflict(name, id, { principal: user }));
   const after = await copyAt(site.peer, name);
   const [removed, absent] = [
@@ -145,8 +147,10 @@ export async function restoreConflict(run, { site, user, random, conflict }) {
   const invalid = schemaErrorOf(before) === undefined ? schemaErrorOf(after) : undefined;
   // A key has one value, so restoring one replaces the other. A kept version can have any number of keys.
   const inRecord = path === null ? removed : wordsIn(JSON.stringify(current ?? null));
-  // In a page, only a side of a disputed word replaces anything.
-  const replaceable = name.includes("page") ? wordsIn(chosen.word?.current ?? "") : inRecord;
+  // In a page, only a side of a disputed word or block replaces anything. The other copies of a block go, but not their edits.
+  const stillShown = inCopies.filter((word) => visibleIn(after).includes(word));
+  const inPage = [...wordsIn(chosen.word?.current ?? ""), ...stillShown, ...removedEarlier];
+  const replaceable = name.includes("page") ? inPage : inRecord;
   if (removed.some((word) => !replaceable.includes(word)))
     throw new Error(`removed: ${removed.join(" ")} by restoring ${what}`);
   // An object is restored by its changed fields, so the others may have words that were removed on purpose.
@@ -157,6 +161,13 @@ export async function restoreConflict(run, { site, user, random, conflict }) {
   if ((await site.peer.conflicts({ name })).some((open) => open.id === id && open.text === text))
     throw new Error(`still open: ${what} was restored`);
   return "restore a conflict";
+}
+
+/** What the document shows of all sides of a disputed word or block. */
+async function wordsOfGroup(peer, { name, word }) {
+  if (word === undefined) return [];
+  const sides = (await peer.conflicts({ name })).filter((other) => other.word?.group === word.group);
+  return sides.flatMap((side) => wordsIn(side.word.current));
 }
 
 export async function dismissConflict(run, { site, random }) {
