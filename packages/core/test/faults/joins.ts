@@ -35,6 +35,9 @@ const CHANGES = [
   ["十五", "二十五", "十八", "五"],
 ];
 
+/** Three digits after a number make one word with it, as in "10 150". A side may make 100 of 10. */
+const GROUPED_NUMBER = /\d (?:10|150)\b/;
+
 /** How a side's changes reach its site. Each resolves to the function that makes them, which gets the new words. */
 export const WAYS = {
   async write(peer, page) {
@@ -63,7 +66,9 @@ export function randomPage(name, random, sides, isContested) {
   const [shared, ...owned] = pools.map(([word]) => word);
   const [before, after, ...plain] = random.shuffled(PLAIN_WORDS);
   // A write replaces two neighbouring words as one passage, which the oracle could not find by its position.
-  const words = random.shuffled([[before, shared, after], ...plain, ...owned]).flat();
+  const parts = [[before, shared, after], ...plain, ...owned];
+  let words = random.shuffled(parts).flat();
+  while (GROUPED_NUMBER.test(words.join(" "))) words = random.shuffled(parts).flat();
   const changed = (some) => words.map((word) => random.pick(some.find(([old]) => old === word)?.slice(1) ?? [word]));
   const wanted = pools.slice(1).map((own) => changed(isContested ? [pools[0], own] : [own]));
   return { name, options: random.pick(FORMATS), words, wanted, written: [], isDone: false };
