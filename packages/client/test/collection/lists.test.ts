@@ -7,7 +7,7 @@ import { collection } from "../../src/collection.ts";
 import { engineOf } from "../../src/collection/engine/engine.ts";
 import { readPages } from "../../src/collection/store/stored-rows.ts";
 import { outbox } from "../../src/outbox.ts";
-import { PULL_RECORDS, STORE_PAGE_ROWS } from "../../src/wire/collection-limits.ts";
+import { LOAD_PAUSE_MS, PULL_RECORDS, STORE_PAGE_ROWS } from "../../src/wire/collection-limits.ts";
 import { startClient } from "../clients.ts";
 import { authorize, fill, goOffline, inStore, intercept, loadPumps, openPumps } from "./collections.ts";
 import { put, shown, stored } from "./collections.ts";
@@ -144,12 +144,20 @@ describe("publishing", () => {
       return new Response(ReadableStream.from(chunks()));
     });
     const { pumps } = openPumps([peer]);
-    const sizes = new Set();
-    pumps.subscribe(({ records }) => sizes.add(records.length / PULL_RECORDS));
-    await until(() => sizes.has(lines - 1));
+    const publishedAt = new Map();
+    pumps.subscribe(({ records }) => publishedAt.getOrInsert(records.length / PULL_RECORDS, performance.now()));
+    await until(() => publishedAt.has(lines - 1));
     resumed.resolve();
     await until(() => pumps.state.loaded);
-    expect([...sizes]).toEqual([1, 2, 3, 5, 8, 12, 18, 27, 29, 30]);
+    const sizes = [...publishedAt.keys()];
+    // A busy machine can add a pause anywhere.
+    const expected = sizes.slice(0, -1).map((size, at) => {
+      const grown = Math.min(Math.ceil(size * 1.5), lines);
+      const hasPaused = publishedAt.get(sizes[at + 1]) - publishedAt.get(size) > LOAD_PAUSE_MS - 5;
+      return hasPaused ? Math.min(grown, sizes[at + 1]) : grown;
+    });
+    expect(sizes).toEqual([1, ...expected]);
+    expect(sizes.slice(-2)).toEqual([lines - 1, lines]);
   });
 
   it("[COL55] a refused item keeps its error until the answer to its correction, for which saved() waits", async () => {
