@@ -9,7 +9,7 @@ import * as Y from "yjs";
 import { wordsIn } from "../ledger.ts";
 import { editJson, editRecord } from "./records.ts";
 import { PAGE_EDITS, editPage, schemaErrorOf } from "./tiptap.ts";
-import { copyAt, hiddenIn, missingFrom, visibleIn, wordsInUpdate } from "./words.ts";
+import { copyAt, hiddenIn, missingFrom, visibleIn, wordsInUpdate, wordsOfGroup } from "./words.ts";
 
 const EDITS = [...Object.keys(PAGE_EDITS), ...Array.from({ length: 8 }, () => "type")];
 
@@ -136,7 +136,7 @@ export async function restoreConflict(run, { site, user, random, conflict }) {
   const what = `${kind} conflict ${id} of ${name} with ${JSON.stringify(text)}`;
   run.note(`  ${what}`);
   const before = await copyAt(site.peer, name);
-  const inCopies = await wordsOfGroup(site.peer, chosen);
+  const inCopies = wordsOfGroup(chosen.word, await site.peer.conflicts({ name }));
   const removedEarlier = inCopies.filter((word) => run.words.get(word).isRemoved);
   await replacing(run, { site, name }, () => site.peer.restoreConflict(name, id, { principal: user }));
   const after = await copyAt(site.peer, name);
@@ -163,20 +163,15 @@ export async function restoreConflict(run, { site, user, random, conflict }) {
   return "restore a conflict";
 }
 
-/** What the document shows of all sides of a disputed word or block. */
-async function wordsOfGroup(peer, { name, word }) {
-  if (word === undefined) return [];
-  const sides = (await peer.conflicts({ name })).filter((other) => other.word?.group === word.group);
-  return sides.flatMap((side) => wordsIn(side.word.current));
-}
-
 export async function dismissConflict(run, { site, random }) {
-  const conflict = random.pick(await site.peer.conflicts());
+  const conflicts = await site.peer.conflicts();
+  const conflict = random.pick(conflicts);
   const { id, name, text } = conflict ?? {};
   if (id === undefined) return undefined;
-  run.words.change(hiddenIn(conflict), []);
+  const hidden = hiddenIn(conflict, conflicts);
+  run.words.change(hidden, []);
   await site.peer.dismissConflict(name, id);
-  for (const word of hiddenIn(conflict)) run.words.get(word).isResolved = true;
+  for (const word of hidden) run.words.get(word).isResolved = true;
   return `dismiss conflict ${id} of ${name} with ${JSON.stringify(text)}`;
 }
 

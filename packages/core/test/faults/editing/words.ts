@@ -36,7 +36,9 @@ export class Words {
 
   /** `shown` has the visible words of each name, and `conflicts` is what the peer lists. */
   violations(shown, conflicts) {
-    const listed = conflicts.flatMap((conflict) => hiddenIn(conflict).map((word) => ({ ...conflict, word })));
+    const listed = conflicts.flatMap((conflict) =>
+      hiddenIn(conflict, conflicts).map((word) => ({ ...conflict, word })),
+    );
     const present = new Set([...[...shown.values()].flat(), ...listed.map(({ word }) => word)]);
     const lost = [...this.#entries].filter(
       ([word, { isAcknowledged, isRemoved }]) => isAcknowledged && !isRemoved && !present.has(word),
@@ -55,10 +57,20 @@ export class Words {
   }
 }
 
-/** The value of a joined text or array also has the words that both sides share, and all of them are visible. */
-export function hiddenIn({ kind, text, current = null }) {
+/**
+ * The value of a joined text or array also has the words that both sides share, and that of a block's copy has the edits of
+ * the other copies. All of those are visible.
+ */
+export function hiddenIn({ kind, text, current = null, word: disputed }, conflicts) {
   const visible = kind === "overwritten" ? wordsIn(JSON.stringify(current)) : [];
+  visible.push(...wordsOfGroup(disputed, conflicts));
   return wordsIn(text).filter((word) => !visible.includes(word));
+}
+
+/** What the document shows of all sides of a disputed word or block. */
+export function wordsOfGroup(disputed, conflicts) {
+  const sides = conflicts.filter(({ word }) => word !== undefined && word.group === disputed?.group);
+  return sides.flatMap(({ word }) => wordsIn(word.current));
 }
 
 /** The words of `expected` that `found` has less often. */
