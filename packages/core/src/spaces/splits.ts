@@ -14,12 +14,12 @@ import { messageOf } from "../base/errors/error-message.ts";
 import type { LogLine } from "../base/monitoring/log.ts";
 import { clearTimeout, setTimeout } from "../base/time/background.ts";
 import type { Revocations } from "../features/revocations/index.ts";
+import { readSplitMarks, writeSplitMark } from "../scopes/split-marks.ts";
+import type { SplitMark } from "../scopes/split-marks.ts";
 import type { PeerBackend } from "../server/hosting.ts";
 import type { Directory } from "./directory.ts";
 import { firstStored } from "./old-copies.ts";
 import type { Space } from "./space.ts";
-import { readSplitMarks, writeSplitMark } from "./split-marks.ts";
-import type { SplitMark } from "./split-marks.ts";
 
 /**
  * The interval between checks while something is left to do. It also lets a revocation that was written in both sets
