@@ -26,7 +26,7 @@ const SOURCE = String.raw`
 static int trace = -1;
 
 __attribute__((constructor)) static void open_trace(void) {
-  trace = open(getenv("BENCH_WRITES_FILE"), O_WRONLY | O_APPEND | O_CLOEXEC);
+  trace = open(getenv("WRITE_COUNTS_FILE"), O_WRONLY | O_APPEND | O_CLOEXEC);
 }
 
 /* An offset of -1 stands for the file's position. */
@@ -65,7 +65,7 @@ export class DiskWrites {
   constructor(file: string) {
     this.#file = file;
     library ??= preloadedLibrary("count of disk writes", SOURCE);
-    this.environment = { ...library, BENCH_WRITES_FILE: file };
+    this.environment = { ...library, WRITE_COUNTS_FILE: file };
     this.reset();
   }
 
