@@ -35,6 +35,13 @@ describe.for(releasesWith("shop.db"))("the shop of %s", (release) => {
     expect(records.map(({ value }) => value)).toEqual([{ stock: 7 }, { stock: 9 }]);
   });
 
+  it("[STO38] [WEB1200] keeps the earlier user's records on its tablet", async () => {
+    const { storage } = openStorage(unpackStored(release, "tablet.db", newFile()));
+    const staff = collection(startClient({ peers: [], offline: "tablet", storage, checkOwner: false }), "staff/");
+    await until(() => staff.state.storage === "ready");
+    expect(valuesOf(staff)).toEqual([{ salary: 1 }]);
+  });
+
   it("[STO38] [WEB1200] hides the earlier user's records on its tablet, and sends the next user's patch", async () => {
     const { peer } = await upgrade({ validate });
     const wire = await Wire.to(peer);
