@@ -274,9 +274,14 @@ describe("writing", () => {
     await Promise.all([pumps.patch("pumps/1", { parts: ["seal"] }), pumps.delete("pumps/old")]);
     await until(() => peer.documents().length === 1 && peer.documents()[0].name === "pumps/1");
     await put(peer, "pumps/old", { another: true });
+    // The first response may still be on its way. It is lost when the device has sent the writes again.
+    const countWrites = () => wire.log.filter((line) => line.includes("/documents")).length;
+    const sent = countWrites();
+    await until(() => countWrites() > sent);
     expect(pumps.state.saved).toBe(false);
     wire.allow = (bytes) => bytes;
     await pumps.saved();
+    expect(await stored(peer, "pumps/old")).toEqual({ another: true });
     expect(shown(pumps)).toEqual({ 1: { parts: ["seal"] }, old: { another: true } });
   });
 
