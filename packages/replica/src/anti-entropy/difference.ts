@@ -17,6 +17,9 @@ const FENCED_BYTES = 8;
 /** A Yjs update with no structs and no deletions. */
 const EMPTY_UPDATE_BYTES = 2;
 
+/** What the other side has of each client in our incarnation. */
+type KnownClients = ReadonlyMap<number, DocumentSummary["clients"][number]>;
+
 export function summarise(entry: Entry): DocumentSummary {
   const clients = entry.lattice.clientIds().map((client) => ({
     client,
@@ -46,19 +49,39 @@ export function nothingOf(name: string): DocumentSummary {
   return { name, incarnation: 0, fence: [], clients: [] };
 }
 
+/** What a replica had before it merged the other side's difference. */
+export interface UnmergedState {
+  readonly summary: DocumentSummary;
+  /** The deletions that the other side may lack. */
+  readonly deleteSet: Uint8Array;
+}
+
+/** The other side's summary, and our state before we merged the difference that came with it. */
+export type Wanted = DocumentSummary & { readonly unmerged?: UnmergedState | undefined };
+
+/** Call it before the difference that has come with `theirs` is merged. */
+export function unmergedState(entry: Entry, theirs: DocumentSummary): UnmergedState {
+  return { summary: summarise(entry), deleteSet: deleteSetFor(entry, knownClients(entry, theirs)) };
+}
+
 /**
  * Computes what the sender of `theirs` is missing. Includes our own summary if we are missing something too. `done`
  * receives undefined if the content cannot be encoded.
+ *
+ * With an `unmerged` state, it is the difference that we would have sent then. The other side can then compare the two
+ * sides as we have done, so a joined word is listed even if this peer is lost.
  */
 export function differenceFor(
   link: LinkId,
   entry: Entry,
-  theirs: DocumentSummary,
+  theirs: Wanted,
   encoder: Encoder,
   done: (difference: DocumentDifference | undefined) => void,
 ): void {
-  const { incarnation } = entry;
-  const summary = lacks(entry, theirs) ? summariseFor(link, entry) : undefined;
+  const { incarnation, lattice } = entry;
+  const known = knownClients(entry, theirs);
+  const unmerged = theirs.unmerged && hasOnlyMerged(entry, theirs.unmerged, known) ? theirs.unmerged : undefined;
+  const summary = unmerged?.summary ?? (lacks(entry, theirs) ? summariseFor(link, entry) : undefined);
   const fence = differingFence(entry, theirs);
   const difference = (update: Uint8Array): DocumentDifference => ({
     name: entry.name,
@@ -68,26 +91,44 @@ export function differenceFor(
     summary,
   });
   if (!isAlive(incarnation) || theirs.incarnation > incarnation) return done(difference(NOTHING));
-  const clients = theirs.incarnation === incarnation ? theirs.clients : [];
-  const known = new Map(clients.map((client) => [client.client, client]));
-  const isDeleteNews = (client: number): boolean => {
-    const digest = known.get(client)?.deletes ?? 0;
-    return digest === 0 ? entry.lattice.deletes.has(client) : digest !== entry.lattice.clientDeleteDigest(client);
-  };
   // Often only one side is behind. If the other side lacks nothing, no rows need to be read.
-  const isBehind = entry.lattice
+  const isBehind = lattice
     .clientIds()
     .some(
       (client) =>
-        (entry.lattice.stateVector.get(client) ?? 0) > (known.get(client)?.clock ?? 0) || isDeleteNews(client),
+        (lattice.stateVector.get(client) ?? 0) > (known.get(client)?.clock ?? 0) || isDeleteNews(entry, known, client),
     );
   if (!isBehind) return done(difference(NOTHING));
-  const stateVector = new Map(clients.filter((client) => client.clock > 0).map(({ client, clock }) => [client, clock]));
-  const deleteSet = entry.lattice.encodeDeleteSet(known.size === 0 ? undefined : isDeleteNews);
+  const clients = [...known.values()].filter(({ clock }) => clock > 0);
+  const stateVector = new Map(clients.map(({ client, clock }) => [client, clock]));
+  const deleteSet = unmerged?.deleteSet ?? deleteSetFor(entry, known);
   encoder.difference(entry, encodeStateVector(stateVector), deleteSet, (update) => {
     if (update === undefined) return done(undefined);
     done(difference(update.length <= EMPTY_UPDATE_BYTES ? NOTHING : update));
   });
+}
+
+function knownClients({ incarnation }: Entry, theirs: DocumentSummary): KnownClients {
+  const clients = theirs.incarnation === incarnation ? theirs.clients : [];
+  return new Map(clients.map((client) => [client.client, client]));
+}
+
+function isDeleteNews({ lattice }: Entry, known: KnownClients, client: number): boolean {
+  const digest = known.get(client)?.deletes ?? 0;
+  return digest === 0 ? lattice.deletes.has(client) : digest !== lattice.clientDeleteDigest(client);
+}
+
+function deleteSetFor(entry: Entry, known: KnownClients): Uint8Array {
+  return entry.lattice.encodeDeleteSet(known.size === 0 ? undefined : (client) => isDeleteNews(entry, known, client));
+}
+
+/** False if other content has arrived too. With the earlier deletions, its insertions would come without their own. */
+function hasOnlyMerged({ incarnation, lattice }: Entry, { summary }: UnmergedState, known: KnownClients): boolean {
+  if (incarnation !== summary.incarnation) return false;
+  const had = new Map(summary.clients.map(({ client, clock }) => [client, clock]));
+  return lattice.stateVector
+    .entries()
+    .every(([client, clock]) => clock <= Math.max(had.get(client) ?? 0, known.get(client)?.clock ?? 0));
 }
 
 /**

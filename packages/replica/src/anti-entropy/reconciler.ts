@@ -21,7 +21,7 @@ import type { DocumentDifference, Documents, Message, ProcessId, Stream } from "
 import { BATCH_DOCUMENTS_MAX, equalBytes, toHex } from "@yarrow/protocol";
 import type { Catalog } from "../catalog/catalog.ts";
 import type { ReplicaConfig } from "../config.ts";
-import { isPieceName } from "../document/names/reserved-names.ts";
+import { isPieceName, isReservedName } from "../document/names/reserved-names.ts";
 import type { Effect, Fact } from "../effect.ts";
 import type { LinkId } from "../event.ts";
 import type { Filling } from "../phase/filling.ts";
@@ -30,7 +30,7 @@ import type { Link } from "../links/link.ts";
 import type { SearchReports } from "../searches/search-reports.ts";
 import type { SetTree } from "../set-tree/set-tree.ts";
 import type { Store } from "../store.ts";
-import { isAnnouncement, isNothing } from "./difference.ts";
+import { isAnnouncement, isNothing, unmergedState } from "./difference.ts";
 import { gatherBacklog, gatherQuestion } from "./gather.ts";
 import type { Question } from "./gather.ts";
 import type { CatchUp, LinkRounds } from "./link-rounds.ts";
@@ -199,6 +199,16 @@ export class Reconciler {
     if (state?.round === undefined) return;
     state.round.take(message.nodes, message.answered, this.#parts.tree);
     this.#advance(state, state.round, now);
+  }
+
+  /** Call before the differences of a reply are staged. */
+  beforeMerge(link: Link, { round: id, documents }: Documents, now: number): void {
+    const round = this.#expect(link, id, "documents")?.round;
+    if (round === undefined || !link.takesOurs) return;
+    for (const { name, update, summary } of documents) {
+      if (summary === undefined || update.length === 0 || isReservedName(name)) continue;
+      round.unmerged.set(name, unmergedState(this.#parts.catalog.entry(name, now), summary));
+    }
   }
 
   /** Call after the message's differences are committed, when nothing is staged. */
@@ -404,7 +414,12 @@ export class Reconciler {
   /** Sends what the other side said it lacks. */
   #return(state: LinkRounds, round: Round, documents: readonly DocumentDifference[], now: number): void {
     const { takesOurs } = state.link;
-    const wanted = documents.flatMap(({ summary }) => (summary === undefined || !takesOurs ? [] : [summary]));
+    // A state may have deletions that were only staged, and are void if the commit has failed.
+    const unmerged = round.refused ? undefined : round.unmerged;
+    round.unmerged = new Map();
+    const wanted = documents.flatMap(({ name, summary }) =>
+      summary === undefined || !takesOurs ? [] : [{ ...summary, unmerged: unmerged?.get(name) }],
+    );
     if (wanted.length === 0) return this.#advance(state, round, now);
     round.phase = "return";
     this.#keepWaiting(state, round, now);
@@ -421,9 +436,12 @@ export class Reconciler {
         round.changed += differences.length + remainders.length;
         for (const { update } of differences) round.transferred(update.length);
         for (const { bytes } of remainders) round.transferred(bytes.length);
-        const bare = differences.map((difference) => ({ ...difference, summary: undefined }));
+        // A return asks for nothing, so a summary is of use only if it says what the update was made from.
+        const returned = differences.map((one) =>
+          one.update.length > 0 && unmerged?.has(one.name) ? one : { ...one, summary: undefined },
+        );
         // A message without documents or names would mean that this peer cannot send what the other side lacks.
-        const content = { documents: bare, omitted: bare.length === 0 ? omitted : [] };
+        const content = { documents: returned, omitted: returned.length === 0 ? omitted : [] };
         responder.send(state.link, { type: "documents", round: round.id, reply: false, ...content }, remainders);
       },
     );

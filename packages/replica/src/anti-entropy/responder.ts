@@ -44,6 +44,7 @@ import type { Surplus } from "./surplus.ts";
 import type { BatchOptions } from "./batch.ts";
 import { Batch } from "./batch.ts";
 import { announcementOf, differenceBytes, differenceFor, nothingOf, oneWay, receiptFor } from "./difference.ts";
+import type { Wanted } from "./difference.ts";
 import type { Resumption } from "./resumption.ts";
 
 /**
@@ -179,7 +180,7 @@ export class Responder {
    */
   collect(
     options: BatchOptions,
-    summaries: readonly (DocumentSummary & { readonly whole?: DocumentDifference | undefined })[],
+    summaries: readonly (Wanted & { readonly whole?: DocumentDifference | undefined })[],
     now: number,
     done: (batch: Batch) => void,
   ): void {

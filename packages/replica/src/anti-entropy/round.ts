@@ -5,6 +5,7 @@ import type { LinkId } from "../event.ts";
 import type { LagMark } from "../lag/link-lag.ts";
 import type { SetTree } from "../set-tree/set-tree.ts";
 import { Backlog } from "./backlog.ts";
+import type { UnmergedState } from "./difference.ts";
 import { findGaps } from "./gaps.ts";
 import type { SearchOrder } from "./search-order.ts";
 import type { Slice, SliceLimits } from "./slices.ts";
@@ -86,6 +87,8 @@ export class Round {
   /** Documents for which the other side has nothing we lack (`ahead`), and those it did not answer for (`untold`). */
   ahead = 0;
   untold = 0;
+  /** By name: our state before the last reply was merged, for the documents in it that both sides have changed. */
+  unmerged = new Map<string, UnmergedState>();
   /** True if content from this round could not be committed. */
   refused = false;
 

@@ -94,6 +94,7 @@ export class Inbox {
       case "features":
         return filling.take(link, message, now);
       case "documents": {
+        if (message.reply) reconciler.beforeMerge(link, message, now);
         const changed = replication.differences(link, message.documents, true, now);
         return this.#later((then) => {
           if (message.reply) this.#parts.verifier.takeDocuments(link, message, then);

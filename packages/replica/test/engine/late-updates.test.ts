@@ -221,7 +221,7 @@ describe("API writes", () => {
 });
 
 describe("links", () => {
-  it.each([0, 1])("[CNF400] record an outage once, whichever side asks (side %i dials again)", (side) => {
+  it.each([0, 1])("[CNF400] record an outage at both peers (side %i dials again)", (side) => {
     const { cluster, peers, editors } = start(2);
     pause(cluster, [peers[side]], true);
     change(editors[side].doc, "a");
@@ -229,8 +229,28 @@ describe("links", () => {
     cluster.run(5_000);
     pause(cluster, [peers[side]], false);
     cluster.until(() => cluster.equal, 60_000);
-    const meetings = peers.flatMap(meetingsAt);
-    expect(meetings.map(({ ours, theirs }) => new Set([ours, theirs]))).toEqual([new Set(["Abcdefgh", "abCdefgh"])]);
+    expect(meetingsAt(peers[side])).toEqual([{ ours: "Abcdefgh", theirs: "abCdefgh" }]);
+    expect(meetingsAt(peers[1 - side])).toEqual([{ ours: "abCdefgh", theirs: "Abcdefgh" }]);
+  });
+
+  it("[CNF400] return no replacement without its deletion if it is made during the merge", () => {
+    const { cluster, peers, editors } = start(2);
+    pause(cluster, [peers[0]], true);
+    change(editors[0].doc, "a");
+    change(editors[1].doc, "c");
+    cluster.run(5_000);
+    let asker;
+    cluster.loses = ({ to, messages }) =>
+      void (messages().some(({ type }) => type === "documents") && (asker ??= peers.indexOf(to)));
+    cluster.stalls = () => asker !== undefined;
+    pause(cluster, [peers[0]], false);
+    cluster.until(() => asker !== undefined, 60_000);
+    // The reply and the edit are committed together, and only the return reaches the other peer.
+    cluster.alters = (message) => (message.type === "broadcast" ? [] : message);
+    cluster.flow();
+    change(editors[asker].doc, "e");
+    cluster.run(1);
+    expect(textOf(peers[1 - asker], "n", cluster.now)).toBe("AbCdEfgh");
   });
 
   const SCENES = [3, 4].flatMap((sites) => [0, 5, 40].flatMap((ms) => [1, 2, 3].map((seed) => [sites, ms, seed])));
