@@ -131,7 +131,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     name: "differences-without-deletions",
     breaks: "anti-entropy transfers insertions but not deletions",
     file: "replica/src/anti-entropy/difference.ts",
-    from: "entry.lattice.encodeDeleteSet(known.size === 0 ? undefined : isDeleteNews)",
+    from: "unmerged?.deleteSet ?? deleteSetFor(entry, known)",
     to: "entry.lattice.encodeDeleteSet(() => false)",
     checkers: ["convergence", "along-rules"],
   },
