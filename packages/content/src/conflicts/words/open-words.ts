@@ -16,6 +16,7 @@ import { EarlierJoins } from "./earlier-joins.ts";
 import type { Sides } from "./earlier-joins.ts";
 import { keyOf, mergedIds, sideIds } from "./join-findings.ts";
 import type { JoinFinding } from "./join-findings.ts";
+import { withoutNestedWords } from "./nested-words.ts";
 import type { SideRun, StoredDoubt, StoredJoin } from "./stored-join.ts";
 import { WordPlaces } from "./word-places.ts";
 import type { WordPlace } from "./word-places.ts";
@@ -76,9 +77,8 @@ export function openWords(doc: Y.Doc, findings: readonly Finding[], resolved: Id
   });
   // Without spaces, an earlier join is still found inside the later one that lists its sides.
   const included = new Set(words.flatMap(({ all }) => shorterJoinsOf(all)));
-  return words
-    .filter(({ own }) => !own.every((finding) => included.has(finding)))
-    .flatMap(({ all, place }) => conflictsOf(all, place));
+  const latest = words.filter(({ own }) => !own.every((finding) => included.has(finding)));
+  return withoutNestedWords(latest).flatMap(({ all, place }) => conflictsOf(all, place));
 }
 
 /** Without `isWhole`, or if the line is long, `value` is only the side's word. */
