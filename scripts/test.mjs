@@ -268,7 +268,8 @@ function execute(step) {
       chunks.push(Buffer.from(`\nstopped: exceeded the time limit of ${stepMinutesMax} minutes\n`));
       end();
     }, stepMinutesMax * 60_000);
-    process.once("SIGINT", onSignal).once("SIGTERM", onSignal).once("exit", end);
+    // The step must end first. Removing the tests' folder fails while they write to it, and no later listener would run.
+    process.once("SIGINT", onSignal).once("SIGTERM", onSignal).prependOnceListener("exit", end);
     child.stdout?.on("data", (chunk) => chunks.push(chunk));
     child.stderr?.on("data", (chunk) => chunks.push(chunk));
     const finish = (code, text) => {
