@@ -401,8 +401,8 @@ importers:
         specifier: 'catalog:'
         version: 6.3.3
       lucide-react:
-        specifier: 1.102.0
-        version: 1.102.0(@types/react@19.3.5)(react@19.3.1)
+        specifier: 1.103.0
+        version: 1.103.0(@types/react@19.3.5)(react@19.3.1)
       react:
         specifier: 19.3.1
         version: 19.3.1
@@ -4307,8 +4307,8 @@ packages:
   ltgt@2.2.1:
     resolution: {integrity: sha512-AI2r85+4MquTw9ZYqabu4nMwy9Oftlfa/e/52t9IjtfG+mGBbTNdAoZ3RQKLHR6r0wQnwZnPIEh/Ya6XTWAKNA==}
 
-  lucide-react@1.102.0:
-    resolution: {integrity: sha512-Rp9AvUF8+DCAsWj7MOE+NVvbh8rQcGobm8uuJs8IOL54Zw0zcv8/C54VlX9NRHmNCcSzr+7Fztr4ajv+ClKouA==}
+  lucide-react@1.103.0:
+    resolution: {integrity: sha512-YoKmZFfl7ggwkXG6PZdP5P3RzcYkqWtfvu2DtKx6/21cqjc5cTjMaeZWVMs6YxC6Y17qDf+YnNBqTWW36iaiUg==}
     peerDependencies:
       '@types/react': '*'
       react: ^16.5.1 || ^17.0.0 || ^18.0.0 || ^19.0.0
@@ -8382,7 +8382,7 @@ snapshots:
   ltgt@2.2.1:
     optional: true
 
-  lucide-react@1.102.0(@types/react@19.3.5)(react@19.3.1):
+  lucide-react@1.103.0(@types/react@19.3.5)(react@19.3.1):
     dependencies:
       react: 19.3.1
     optionalDependencies:
