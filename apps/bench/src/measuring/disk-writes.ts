@@ -54,7 +54,7 @@ int fsync(int file) { return traced("sync", file, 0, syscall(SYS_fsync, file)); 
 int fdatasync(int file) { return traced("sync", file, 0, syscall(SYS_fdatasync, file)); }
 `;
 
-let library: { readonly LD_PRELOAD: string } | undefined;
+let preload: { readonly LD_PRELOAD: string } | undefined;
 
 export class DiskWrites {
   /** For the processes whose writes are counted. */
@@ -64,8 +64,8 @@ export class DiskWrites {
   /** Creates the file. */
   constructor(file: string) {
     this.#file = file;
-    library ??= preloadedLibrary("count of disk writes", SOURCE);
-    this.environment = { ...library, WRITE_COUNTS_FILE: file };
+    preload ??= preloadedLibrary("count of disk writes", SOURCE);
+    this.environment = { ...preload, WRITE_COUNTS_FILE: file };
     this.reset();
   }
 
