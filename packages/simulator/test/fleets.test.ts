@@ -12,6 +12,10 @@ test("[EPH10] instances that wait for a peer that is gone become ready without i
   expect(simulateFleet({ seed: 8271954 }).failed).toBeGreaterThan(0);
 });
 
+test("[EPH10] instances that restart together behind one name become ready on a strained link", LONG, () => {
+  expect(simulateFleet({ seed: 3732282 }).handedOver).toBeGreaterThan(0);
+});
+
 test("[EPH5] the simulation finds two instances that confirm each other while both leave", LONG, async () => {
   const bugs = PLANTED_BUGS.filter(({ name }) => name === "leaving-peer-confirms");
   expect(await runPlanted({ bugs, seed: 3, seeds: 8, workers: 1 })).toMatchObject([{ caughtBy: "hand-over" }]);

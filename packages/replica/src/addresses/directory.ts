@@ -48,6 +48,8 @@ export interface Target {
   dueAt: number;
   /** When the latest dial got its connection. Undefined if it has none. */
   connectedAt?: number | undefined;
+  /** Whether this peer cannot become ready without the next probe. */
+  isAwaited: boolean;
   /** The entry is removed once its current dial or link has ended. */
   isForgotten: boolean;
 }
@@ -121,6 +123,7 @@ export class Directory {
       isEphemeral: false,
       told: { codes: new Set(), last: undefined, at: Number.NEGATIVE_INFINITY },
       dueAt: options.now,
+      isAwaited: false,
       isForgotten: false,
     });
   }
@@ -174,6 +177,7 @@ export class Directory {
       } else {
         target.state = may === "look" || target.state === "self" ? "looking" : "dialling";
         target.connectedAt = undefined;
+        target.isAwaited = false;
         due.push(target.url);
       }
     }
@@ -274,11 +278,13 @@ export class Directory {
   }
 
   /** Schedules an immediate probe of the configured addresses that match `among` and so far led only to known peers. */
-  lookNow(now: number, among: (target: Target) => boolean): void {
+  lookNow(now: number, among: (target: Target) => boolean, isAwaited = false): void {
     this.#soonest = undefined;
     for (const target of this.#targets.values()) {
       const isKnown = target.state === "linked" || target.state === "self";
-      if (target.configured && isKnown && among(target)) target.dueAt = Math.min(target.dueAt, now);
+      if (!target.configured || !isKnown || !among(target)) continue;
+      target.dueAt = Math.min(target.dueAt, now);
+      target.isAwaited ||= isAwaited;
     }
   }
 

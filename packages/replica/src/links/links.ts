@@ -474,7 +474,8 @@ export class Links {
     const link = this.#linkTo(target);
     if (link === undefined) return "yes";
     // The TLS handshake of a probe takes several kilobytes of the line that the link uses.
-    return target.configured && !link.isStrained(now) ? "look" : "no";
+    const mayWait = link.isStrained(now) && !target.isAwaited;
+    return target.configured && !mayWait ? "look" : "no";
   }
 
   #linkTo({ url, processId }: Target): Link | undefined {

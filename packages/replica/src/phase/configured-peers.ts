@@ -82,14 +82,14 @@ export class ConfiguredPeers {
     return this.exist && this.#targets().every(({ trouble }) => trouble?.code === "YARROW_LINK_SELF");
   }
 
-  /** Probes the addresses behind which there may be further peers. */
-  look(now: number): void {
-    this.#parts.directory.lookNow(now, (target) => target.looks < LOOKS_ENOUGH && !this.#isMet(target));
+  /** Probes the addresses behind which there may be further peers. `isAwaited`: only their answers can end the wait. */
+  look(now: number, isAwaited: boolean): void {
+    this.#parts.directory.lookNow(now, (target) => target.looks < LOOKS_ENOUGH && !this.#isMet(target), isAwaited);
   }
 
   /** Probes for {@link haveAllAnswered}. That takes many dials, so it begins only when nothing else is missing. */
   explore(now: number): void {
-    if (this.areAllMet) this.#parts.directory.lookNow(now, (target) => !this.#isExplored(target));
+    if (this.areAllMet) this.#parts.directory.lookNow(now, (target) => !this.#isExplored(target), true);
   }
 
   /** Probes the addresses that may be shared, where a peer can appear at any time. */

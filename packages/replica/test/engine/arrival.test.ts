@@ -1,6 +1,7 @@
 /** When an ephemeral peer is ready: on a folder that has been kept, and among peers that are all new. */
 import { lehmer } from "@yarrow/testing/random";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
+import { Link } from "../../src/links/link.ts";
 import { MemoryStore } from "../../src/memory/memory-store.ts";
 import { Cluster, Editor, peerIdOf, textOf } from "./cluster.ts";
 
@@ -72,7 +73,8 @@ describe("a kept folder", () => {
     expect(instances.every(isReady)).toBe(true);
   });
 
-  it("[EPH10] nor does a fleet behind one name", () => {
+  it.each(["idle", "strained"])("[EPH10] nor does a fleet behind one name, whose links are %s", (links) => {
+    if (links === "strained") vi.spyOn(Link.prototype, "isStrained").mockReturnValue(true);
     const fleet = new Fleet();
     const instances = [fleet.kept([NAME]), fleet.kept([NAME]), fleet.kept([NAME])];
     fleet.list(instances);
