@@ -75,29 +75,39 @@ const correct =
       text.insert(at + offset, character);
   };
 
-it("[CNF1003] a word is listed once if two peers disagree about the extent of its dispute", () => {
+/** Each dose is one site's correction. `findAt` returns what one site finds when it receives those of the others. */
+function disputeOfVaryingExtent(doses) {
   const base = plain("Give  10 mg.");
   const older = [...base, ...edited(base, (doc) => textOf(doc).insert(5, "thenn"), 2)];
   // An earlier deletion looks recent to the peer whose own user has made it.
   const deletion = edited(older, (doc) => textOf(doc).delete(9, 1), 3);
   const parted = [...older, ...deletion];
-  const sides = ["20", "30"].map((dose, at) => edited(parted, correct("10", dose), 100 + at));
+  const sides = doses.map((dose, at) => edited(parted, correct("10", dose), 100 + at));
   const findAt = (own, deleter) => {
     const replay = new Replay([]);
     const log = [older.map((one) => row(one, "old")), deletion.map((one) => row(one, deleter))].flat();
     replay.applyAll([...log, ...sides[own].map((one) => row(one, "local"))]);
     const unseen = Y.encodeSnapshot(Y.createSnapshot(idSetOf([]), new Map([[100 + own, 0]])));
-    const theirs = docOf([...parted, ...sides[1 - own]]);
+    const theirs = docOf([...parted, ...sides.toSpliced(own, 1).flat()]);
     replay.apply(row(Y.encodeStateAsUpdate(theirs, Y.encodeStateVector(replay.doc)), "remote", unseen));
     return replay.joins.map((join) => joinFinding(join, 0));
   };
-  const [wide, narrow] = [findAt(0, "local"), findAt(1, "remote")];
   const doc = docOf([...parted, ...sides.flat()]);
-  const listed = (findings, resolved = idSetOf([])) => openWords(doc, findings, resolved);
+  return { findAt, listed: (findings, resolved = idSetOf([])) => openWords(doc, findings, resolved) };
+}
+
+it("[CNF1003] a word is listed once if two peers disagree about the extent of its dispute", () => {
+  const { findAt, listed } = disputeOfVaryingExtent(["20", "30"]);
+  const [wide, narrow] = [findAt(0, "local"), findAt(1, "remote")];
   expect(wordsOf(listed(narrow)).sort()).toEqual(["20", "30"]);
   const both = listed([...narrow, ...wide]);
   expect(wordsOf(both).sort()).toEqual(["then 20", "then 30"]);
   expect(listed([...narrow, ...wide], both[0].ids)).toEqual([]);
+});
+
+it("[CNF1003] a third site's version stays listed inside a longer dispute", () => {
+  const { findAt, listed } = disputeOfVaryingExtent(["20", "30", "40"]);
+  expect(wordsOf(listed([...findAt(0, "local"), ...findAt(1, "remote")]))).toContain("30");
 });
 
 it("skips the passages that exceed the limit of a text, and compares the others", () => {

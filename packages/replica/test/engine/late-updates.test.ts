@@ -233,24 +233,39 @@ describe("links", () => {
     expect(meetingsAt(peers[1 - side])).toEqual([{ ours: "abCdefgh", theirs: "Abcdefgh" }]);
   });
 
-  it("[CNF400] return no replacement without its deletion if it is made during the merge", () => {
+  /** Ends an outage, and holds back the reply that has the difference. Only the return will reach the other peer. */
+  function stallReply() {
     const { cluster, peers, editors } = start(2);
     pause(cluster, [peers[0]], true);
     change(editors[0].doc, "a");
     change(editors[1].doc, "c");
     cluster.run(5_000);
-    let asker;
+    let at;
     cluster.loses = ({ to, messages }) =>
-      void (messages().some(({ type }) => type === "documents") && (asker ??= peers.indexOf(to)));
-    cluster.stalls = () => asker !== undefined;
+      void (messages().some(({ type }) => type === "documents") && (at ??= peers.indexOf(to)));
+    cluster.stalls = () => at !== undefined;
     pause(cluster, [peers[0]], false);
-    cluster.until(() => asker !== undefined, 60_000);
-    // The reply and the edit are committed together, and only the return reaches the other peer.
+    cluster.until(() => at !== undefined, 60_000);
     cluster.alters = (message) => (message.type === "broadcast" ? [] : message);
+    return { cluster, asker: peers[at], doc: editors[at].doc, other: peers[1 - at] };
+  }
+
+  it("[CNF400] return no replacement without its deletion if it is made during the merge", () => {
+    const { cluster, doc, other } = stallReply();
+    // The reply and the edit are committed together.
     cluster.flow();
-    change(editors[asker].doc, "e");
+    change(doc, "e");
     cluster.run(1);
-    expect(textOf(peers[1 - asker], "n", cluster.now)).toBe("AbCdEfgh");
+    expect(textOf(other, "n", cluster.now)).toBe("AbCdEfgh");
+  });
+
+  it("[CNF400] return no deletion whose commit has failed", () => {
+    const { cluster, asker, doc, other } = stallReply();
+    change(doc, "e");
+    cluster.flow();
+    asker.store.failNext("full", 1);
+    cluster.run(1);
+    expect(textOf(other, "n", cluster.now)).toBe("AbCdefgh");
   });
 
   const SCENES = [3, 4].flatMap((sites) => [0, 5, 40].flatMap((ms) => [1, 2, 3].map((seed) => [sites, ms, seed])));
