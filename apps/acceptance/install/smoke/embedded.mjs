@@ -38,9 +38,13 @@ const photo = randomBytes(3 * 2 ** 20);
 const { id } = await peer.addFile("shop/orders", photo, { filename: "con.jpg" });
 assert.ok(photo.equals(await buffer(await peer.readFile("shop/orders", id))));
 
-const oversized = `WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 2000)
-  SELECT count(DISTINCT i || zeroblob(1000000)) FROM n`;
-await assert.rejects(shop.query(oversized, [], SLOW), { code: "YARROW_QUERY_TOO_LARGE", message: /memory/ });
+// A query has a low priority, so beside other tests this one can time out before its memory is full. On Linux,
+// `query.first.test.ts` tries it with a core of its own.
+if (process.platform !== "linux") {
+  const oversized = `WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < 2000)
+    SELECT count(DISTINCT i || zeroblob(1000000)) FROM n`;
+  await assert.rejects(shop.query(oversized, [], SLOW), { code: "YARROW_QUERY_TOO_LARGE", message: /memory/ });
+}
 
 const holders = () =>
   readdirSync(data, { recursive: true })

@@ -53,9 +53,8 @@ describe.each(BACKENDS.slice(0, 2))("on %s", (_, backend) => {
     (await openTab([])).client.close();
     first.client.close();
     wire.mode = "up";
-    const { note } = await openTab();
-    await note.saved();
-    expect(await textsOf(peer)).toEqual([" It leaks."]);
+    await openTab();
+    await expect.poll(() => textsOf(peer)).toEqual([" It leaks."]);
   });
 
   it("[WEB150] typing in a paragraph that another tab has already dropped survives a restart", async () => {
@@ -71,8 +70,9 @@ describe.each(BACKENDS.slice(0, 2))("on %s", (_, backend) => {
     await until(() => cutOff.note.doc.getMap("data").get("count") === COMPACT_ROWS - 1);
     for (const { client } of [online, cutOff]) client.close();
     wire.mode = "up";
-    await (await openTab()).note.saved();
-    expect(await textsOf(peer)).toEqual([" It leaks."]);
+    await openTab();
+    // If the earlier writes delay the copy until the tab has connected, a separate document sends it.
+    await expect.poll(() => textsOf(peer)).toEqual([" It leaks."]);
   });
 });
 

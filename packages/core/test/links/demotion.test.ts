@@ -29,7 +29,7 @@ it("[ROL20] a follower that confirms has the pending updates, which anti-entropy
 });
 
 it("[ROL20] edits of a document that another writer has renamed keep it unconfirmed until they are rescued", async () => {
-  const old = await startPeer({ limits: { roleDrainMs: 1_000 } });
+  const old = await startPeer();
   const next = await startPeer({ peers: [old.url] });
   // One client makes both edits, so the two peers' fences are equal.
   const handle = await old.open("draft");

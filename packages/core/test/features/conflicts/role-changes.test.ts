@@ -92,7 +92,7 @@ describe("a demotion", () => {
   });
 
   it("[ROL24] is unconfirmed while a search is left, also after a restart, until a writer has recorded it", async () => {
-    const options = { data: temporaryFolder(), limits: { roleDrainMs: 1_000 }, ...withDelays({ demotionSearchMs: 1 }) };
+    const options = { data: temporaryFolder(), ...withDelays({ demotionSearchMs: 1 }) };
     const writer = await startWriter(options);
     const standby = await follow(writer);
     await settle(writer, standby);
