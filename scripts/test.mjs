@@ -120,8 +120,9 @@ async function main(args) {
   }
   for (const times of Object.keys(forms).map(timesOf).filter(existsSync))
     console.log(describeTimes(JSON.parse(readFileSync(times, "utf8")), root));
-  // Steps run side by side, and a long log is read from its end.
-  for (const { name, output } of done) if (output !== undefined) show(name, output);
+  // Often only the end of a long log is kept, so the test runner's long output must not come last.
+  const failed = done.filter(({ output }) => output !== undefined);
+  for (const { name, output } of failed.toSorted((a, b) => b.output.length - a.output.length)) show(name, output);
   report(done, performance.now() - startedAt);
   if (plan.kind === "quick") console.log("`npm test -- --all` also runs the long and the end-to-end tests.");
   if (plan.parts.includes("deploy") && env.YARROW_TEST_DEPLOY === undefined)
