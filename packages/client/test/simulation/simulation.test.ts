@@ -9,6 +9,8 @@ import { FAULT_SCENES } from "./fault-scenes.ts";
 const KNOWN = Object.entries(FAULT_SCENES).flatMap(([fault, scenes]) => Object.keys(scenes).map((one) => [one, fault]));
 /** Some faults need the user's value to win a merge, which depends on the random ids of a seed. */
 const FAULT_SEEDS_MAX = 12;
+/** It only catches a hang. In the full run, these tests compute for minutes on a core that they share with others. */
+const HANG = { timeout: 1_800_000 };
 
 /** Resolves to one line for each run, with the hash of its transcript. */
 function simulate(...flags): Promise<string[]> {
@@ -21,19 +23,23 @@ function simulate(...flags): Promise<string[]> {
   });
 }
 
-it("[COL60] random runs lose no change and bring back nothing erased, and a seed repeats its transcript", async () => {
-  const seeds = Array.from({ length: IS_FULL_RUN ? 25 : 1 }, (_, index) => index + 1);
-  const runs = await simulate("--seed", [...seeds, 1].join());
-  expect(runs).toHaveLength(seeds.length + 1);
-  expect(runs.at(-1)).toBe(runs[0]);
-});
+it(
+  "[COL60] random runs lose no change and bring back nothing erased, and a seed repeats its transcript",
+  HANG,
+  async () => {
+    const seeds = Array.from({ length: IS_FULL_RUN ? 25 : 1 }, (_, index) => index + 1);
+    const runs = await simulate("--seed", [...seeds, 1].join());
+    expect(runs).toHaveLength(seeds.length + 1);
+    expect(runs.at(-1)).toBe(runs[0]);
+  },
+);
 
 it("[COL60] [DEV1] so do runs in which the peers' queue of devices is always full", async () => {
   const count = IS_FULL_RUN ? 8 : 1;
   expect(await simulate("--full-queue", "--count", `${count}`)).toHaveLength(count);
 });
 
-it("[COL60] [COL361] [RULE14] the scenes pass the same checks", LONG, async () => {
+it("[COL60] [COL361] [RULE14] the scenes pass the same checks", { ...LONG, ...HANG }, async () => {
   const runs = await simulate("--scene", "", "--count", `${rounds(2)}`);
   const plain = runs.filter((run) => !KNOWN.some(([scene]) => run.includes(`"${scene}"`)));
   expect(plain.length).toBeGreaterThan(1);

@@ -20,10 +20,11 @@ function pasted(letter) {
 it(
   "[FLT1] a document that three sites merged beyond the size limit survives a lost disk and a stop, and can be shrunk",
   // It computes for two minutes, on a core that it shares with other tests and with the checks.
-  { ...LONG, timeout: 1_200_000 },
+  { ...LONG, timeout: 1_800_000 },
   async () => {
     const run = new Run(1);
     const { sites } = run;
+    sites.settleMs = 600_000;
     const [first, second, replaced] = sites.all;
     const shown = (name) => Promise.all(sites.all.map(async ({ peer }) => digestOf(await textAt(peer, name))));
     const steps = async () => {

@@ -31,8 +31,8 @@ const LIMITS = {
   busyMs: 20,
 };
 
-export async function waitUntil(what, condition) {
-  for (const end = Date.now() + WAIT_MS; !(await condition()); await sleep(10)) {
+export async function waitUntil(what, condition, limitMs = WAIT_MS) {
+  for (const end = Date.now() + limitMs; !(await condition()); await sleep(10)) {
     if (Date.now() > end) throw new Error(`timed out waiting until ${what}`);
   }
 }
@@ -64,6 +64,8 @@ export class Sites {
   /** The folder of the archive that all sites reach, even during an outage. */
   readonly archive;
   readonly skippedSearches = new SkippedSearches();
+  /** How long the peers may take to become equal and idle. It only catches a hang. */
+  settleMs = WAIT_MS;
   /** Sites keep dialling former ports, which a concurrent test may have taken. They must not join its cluster. */
   readonly #cluster = randomUUID();
   readonly #options;
@@ -201,13 +203,14 @@ export class Sites {
     const state = () => this.all.map(({ peer }) => peer.status().root).join();
     const isQuiet = () =>
       this.areEqual() && [...this.#running].every(({ kernel: { queue } }) => (isFinal ? queue.isIdle : !queue.isBusy));
-    await waitUntil("the peers are equal and idle", async () => {
+    const isSettled = async () => {
       if (this.all.some((site) => site.isStopped)) return true;
       if (!isQuiet()) return false;
       const before = state();
       await Promise.all([...this.#running].map(({ features }) => features.authors.flush()));
       return isQuiet() && state() === before;
-    });
+    };
+    await waitUntil("the peers are equal and idle", isSettled, this.settleMs);
   }
 
   storeOf(site) {
