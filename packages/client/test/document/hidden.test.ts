@@ -53,8 +53,9 @@ describe.each(BACKENDS.slice(0, 2))("on %s", (_, backend) => {
     (await openTab([])).client.close();
     first.client.close();
     wire.mode = "up";
-    await openTab();
-    await expect.poll(() => textsOf(peer)).toEqual([" It leaks."]);
+    const { note } = await openTab();
+    await note.saved();
+    expect(await textsOf(peer)).toEqual([" It leaks."]);
   });
 
   it("[WEB150] typing in a paragraph that another tab has already dropped survives a restart", async () => {
@@ -70,9 +71,11 @@ describe.each(BACKENDS.slice(0, 2))("on %s", (_, backend) => {
     await until(() => cutOff.note.doc.getMap("data").get("count") === COMPACT_ROWS - 1);
     for (const { client } of [online, cutOff]) client.close();
     wire.mode = "up";
-    await openTab();
+    const { client, note } = await openTab();
+    await note.saved();
     // If the earlier writes delay the copy until the tab has connected, a separate document sends it.
-    await expect.poll(() => textsOf(peer)).toEqual([" It leaks."]);
+    await outbox(client).saved();
+    expect(await textsOf(peer)).toEqual([" It leaks."]);
   });
 });
 
