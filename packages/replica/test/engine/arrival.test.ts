@@ -73,13 +73,27 @@ describe("a kept folder", () => {
     expect(instances.every(isReady)).toBe(true);
   });
 
-  it.each(["idle", "strained"])("[EPH10] nor does a fleet behind one name, whose links are %s", (links) => {
-    if (links === "strained") vi.spyOn(Link.prototype, "isStrained").mockReturnValue(true);
+  it("[EPH10] nor does a fleet behind one name", () => {
     const fleet = new Fleet();
     const instances = [fleet.kept([NAME]), fleet.kept([NAME]), fleet.kept([NAME])];
     fleet.list(instances);
     fleet.run(10_000);
     expect(instances.every(isReady)).toBe(true);
+  });
+
+  it("[EPH10] probes that name beside a strained link only until it is ready", () => {
+    vi.spyOn(Link.prototype, "isStrained").mockReturnValue(true);
+    const fleet = new Fleet();
+    const instances = [fleet.kept([NAME]), fleet.kept([NAME]), fleet.kept([NAME])];
+    fleet.list(instances);
+    fleet.run(10_000);
+    expect(instances.every(isReady)).toBe(true);
+    const dials = () => instances.flatMap((instance) => instance.of("dial")).length;
+    // A name that has last led to the peer itself is probed until it leads to another.
+    fleet.run(3_600_000);
+    const before = dials();
+    fleet.run(3_600_000);
+    expect(dials()).toBe(before);
   });
 
   it("[EPH10] waiting peers do not count while an address is silent, also for a new folder that they fill", () => {
